@@ -763,7 +763,7 @@ spec:
                         - rule: self == 0 || (self >= 1000 && self <= 1000000000000)
                           message: "spec.compaction.maxRevisions must be 0, which is no limit, or from 1000 to 1000000000000"
                     maxReaderLagSeconds:
-                      description: Automatic compaction waits for the continuous backup or a mirror until it is this many seconds behind, or until space gets short. If unset, it is 3600, which is one hour. With 0, compaction never waits. Setting only this field leaves the default limits in force.
+                      description: Compaction waits for the continuous backup or a mirror until it is this many seconds behind, or until space gets short. If unset, it is 3600, which is one hour. With 0, compaction never waits. Setting only this field leaves the default limits in force.
                       type: integer
                       format: int64
                       x-kubernetes-validations:

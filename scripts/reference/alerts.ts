@@ -118,6 +118,15 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "[Expand the volumes](../operating/full-volumes.md#grow-the-volumes), or [keep less history](../operating/full-volumes.md#automatic-compaction).",
       ],
     },
+    RaftHistoryCompactedEarly: {
+      when: "the leader has compacted history to free space within the last hour",
+      numbers: "1h",
+      meaning:
+        "The history did not fit the volumes, so [only its last five minutes were kept](../operating/full-volumes.md#how-much-space-the-history-takes). Writes were not refused for it, but earlier values can no longer be read.",
+      steps: [
+        "[Expand the volumes](../operating/full-volumes.md#grow-the-volumes) if you need the whole history, or else [lower its limits](../operating/full-volumes.md#automatic-compaction).",
+      ],
+    },
   },
   "Damaged data": {
     RaftMemberDiverged: {

@@ -17294,6 +17294,9 @@ export namespace raft {
             /** ListHoldsResponse compactedRevision. */
             compactedRevision: number;
 
+            /** ListHoldsResponse unsweptRevisions. */
+            unsweptRevisions: number;
+
             /**
              * Encodes the specified ListHoldsResponse message. Does not implicitly {@link raft.v1.ListHoldsResponse.verify|verify} messages.
              * @param message ListHoldsResponse message or plain object to encode
@@ -17326,6 +17329,9 @@ export namespace raft {
 
                 /** ListHoldsResponse compactedRevision */
                 compactedRevision?: (number|null);
+
+                /** ListHoldsResponse unsweptRevisions */
+                unsweptRevisions?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -42660,6 +42660,7 @@ export const raft = $root.raft = (() => {
              * @property {Array.<raft.v1.SharedHold.$Properties>|null} [holds] ListHoldsResponse holds
              * @property {number|null} [revision] ListHoldsResponse revision
              * @property {number|null} [compactedRevision] ListHoldsResponse compactedRevision
+             * @property {number|null} [unsweptRevisions] ListHoldsResponse unsweptRevisions
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -42717,6 +42718,14 @@ export const raft = $root.raft = (() => {
             ListHoldsResponse.prototype.compactedRevision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * ListHoldsResponse unsweptRevisions.
+             * @member {number} unsweptRevisions
+             * @memberof raft.v1.ListHoldsResponse
+             * @instance
+             */
+            ListHoldsResponse.prototype.unsweptRevisions = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified ListHoldsResponse message. Does not implicitly {@link raft.v1.ListHoldsResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.ListHoldsResponse
@@ -42739,6 +42748,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.revision);
                 if (message.compactedRevision != null && $Object.hasOwnProperty.call(message, "compactedRevision") && (typeof message.compactedRevision === "object" ? message.compactedRevision.low || message.compactedRevision.high : message.compactedRevision !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.compactedRevision);
+                if (message.unsweptRevisions != null && $Object.hasOwnProperty.call(message, "unsweptRevisions") && (typeof message.unsweptRevisions === "object" ? message.unsweptRevisions.low || message.unsweptRevisions.high : message.unsweptRevisions !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.unsweptRevisions);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -42807,6 +42818,15 @@ export const raft = $root.raft = (() => {
                                 message.compactedRevision = value;
                             else
                                 delete message.compactedRevision;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.unsweptRevisions = value;
+                            else
+                                delete message.unsweptRevisions;
                             continue;
                         }
                     }

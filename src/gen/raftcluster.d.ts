@@ -438,7 +438,7 @@ export interface SpecFields {
     readonly maxAgeSeconds?: number;
     /** Number of revisions that are kept before the latest. If 0 or unset, there is no limit by number. */
     readonly maxRevisions?: number;
-    /** Automatic compaction waits for the continuous backup or a mirror until it is this many seconds behind, or until space gets short. If unset, it is 3600, which is one hour. With 0, compaction never waits. Setting only this field leaves the default limits in force. */
+    /** Compaction waits for the continuous backup or a mirror until it is this many seconds behind, or until space gets short. If unset, it is 3600, which is one hour. With 0, compaction never waits. Setting only this field leaves the default limits in force. */
     readonly maxReaderLagSeconds?: number;
   };
   /** How often and how fast the members check their data. Each member reads all of its data (a scrub), and the members compare the hashes of their states. A change restarts nothing. */

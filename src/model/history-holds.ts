@@ -1,6 +1,6 @@
 /**
- * A hold makes automatic compaction keep the history that a reader has yet to read. The readers are
- * archivers and mirrors.
+ * A hold makes a cluster keep the history that a reader has yet to read. The readers are archivers
+ * and mirrors.
  */
 
 export interface HistoryHold {
@@ -9,7 +9,7 @@ export interface HistoryHold {
   /** The host name of the machine or pod on which the reader last ran. */
   readonly host: string;
   /**
-   * The revisions from which the reader could continue. The oldest one that is not compacted yet is
+   * The revisions from which the reader could continue. The oldest one that is not swept yet is
    * kept. The list is empty once the hold has been released.
    */
   readonly revisions: readonly number[];
@@ -30,6 +30,12 @@ export interface HoldPolicy {
   readonly removedArchiverHost: string;
 }
 
+/**
+ * With this metadata set to "1", root can read, hash and watch the revisions that a client has
+ * compacted, but whose rows are still stored. etcd and older releases ignore it.
+ */
+export const HELD_HISTORY_HEADER = "raft-held-history";
+
 export const HOLDS_MAX = 64;
 export const HOLD_REVISIONS_MAX = 4;
 /** How often a reader renews its hold. */
@@ -40,8 +46,8 @@ export const READER_LAG_SECONDS_DEFAULT = 3600;
 export const READER_LAG_SECONDS_MIN = 60;
 export const READER_LAG_SECONDS_MAX = 604_800;
 
-/** Returns the revision that a hold keeps, or null if all of its revisions are compacted. */
-export function heldRevision({ revisions }: HistoryHold, compacted: number): number | null {
-  const readable = revisions.filter((revision) => revision >= compacted);
+/** Returns the revision that a hold keeps, or null if all of its revisions are swept. */
+export function heldRevision({ revisions }: HistoryHold, swept: number): number | null {
+  const readable = revisions.filter((revision) => revision >= swept);
   return readable.length === 0 ? null : Math.min(...readable);
 }

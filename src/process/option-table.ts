@@ -328,7 +328,7 @@ export function declareOptions(option: DeclareOption) {
       name: "compaction-max-reader-lag-seconds",
       placeholder: "SECONDS",
       default: `${READER_LAG_SECONDS_DEFAULT}`,
-      help: "kv state machine only: automatic compaction waits for an archiver or a mirror until it is this far behind; 0 means no waiting",
+      help: "kv state machine only: compaction waits for an archiver or a mirror until it is this far behind; 0 means no waiting",
       isForKeys: true,
       parse: integer({ min: READER_LAG_SECONDS_MIN, max: READER_LAG_SECONDS_MAX, orZero: true }),
     }),

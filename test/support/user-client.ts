@@ -112,9 +112,9 @@ export class UserClient {
     return await this.call("etcdserverpb.KV/Txn", [pb.TxnRequest, pb.TxnResponse], request);
   }
 
-  async compact(revision: number): Promise<void> {
+  async compact(revision: number, { physical = false } = {}): Promise<void> {
     const codecs = [pb.CompactionRequest, pb.CompactionResponse] as const;
-    await this.call("etcdserverpb.KV/Compact", codecs, { revision });
+    await this.call("etcdserverpb.KV/Compact", codecs, { revision, physical });
   }
 
   async grant(id = 0): Promise<number> {

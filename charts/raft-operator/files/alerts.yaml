@@ -138,6 +138,18 @@ groups:
             with `kubectl raft kv compact --cluster {{ $labels.raftcluster }} --namespace
             {{ $labels.namespace }}`.
           runbook_url: docs/reference/alerts.md#raftvolumefilling
+      - alert: RaftHistoryCompactedEarly
+        expr: increase(raft_kv_early_compactions_total[1h]) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: History was compacted early to free space
+          description: >-
+            A volume of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} was getting
+            full, so the cluster has compacted all but five minutes of its history. Raise
+            spec.storage.size, or keep less history with spec.compaction.
+          runbook_url: docs/reference/alerts.md#rafthistorycompactedearly
       - alert: RaftMemberDiverged
         expr: raft_alarm{alarm="CORRUPT"} == 1
         for: 1m

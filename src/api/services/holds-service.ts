@@ -39,10 +39,12 @@ function createHoldsService({ access }: { readonly access: NodeAccess }): RpcSer
         const holds = await holdsFor(context, access);
         await holds.exchange();
         const { machine } = runningKv(access);
+        const compaction = machine.compaction();
         return {
           holds: holds.inForce().map(toHoldMessage),
           revision: machine.revision(),
-          compactedRevision: Math.max(0, machine.compaction().revision),
+          compactedRevision: Math.max(0, compaction.revision),
+          unsweptRevisions: compaction.revision - compaction.sweptRevision,
         };
       }),
     ],

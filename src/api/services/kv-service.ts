@@ -31,6 +31,7 @@ import {
   checkWrite,
   knownCaller,
 } from "../auth/key-rights.ts";
+import { readsHeldAt } from "../holds/held-history.ts";
 import { expectedRows } from "../kv/expected-rows.ts";
 import { divideRange } from "../kv/divided-range.ts";
 import {
@@ -207,7 +208,7 @@ class KvService {
     context: RpcContext,
   ): Promise<RangeAnswer | DividedAnswer> {
     const translation = translationOf(context);
-    const query = translation.storedRange(toRangeRequest(request));
+    const query = this.#withHeld(translation.storedRange(toRangeRequest(request)), context);
     traceKeys(context, query);
     await this.#catchUp([query], { isSerializable: request.serializable, context });
     const limit = new ClientLimit(context, this.#dependencies);
@@ -248,7 +249,7 @@ class KvService {
     const translation = translationOf(context);
     const asked = toRangeRequest(request);
     checkStreamed(asked);
-    const query = translation.storedRange(asked);
+    const query = this.#withHeld(translation.storedRange(asked), context);
     traceKeys(context, query);
     using untilStopped = new UntilStopped(context);
     const { signal } = untilStopped;
@@ -290,7 +291,7 @@ class KvService {
   /**
    * Compacts the history. With `physical`, it responds only after the compacted rows are removed
    * and their space can be reused, however long that takes. Otherwise the leader removes them
-   * later.
+   * once no archiver or mirror needs them.
    */
   async compact(
     request: etcdserverpb.CompactionRequest,
@@ -321,6 +322,11 @@ class KvService {
       });
     }
     return { header };
+  }
+
+  #withHeld(query: KvRangeRequest, context: RpcContext): KvRangeRequest {
+    const { auth } = runningKv(this.#dependencies.access).machine;
+    return readsHeldAt(query.revision, context, auth.state) ? { ...query, readsHeld: true } : query;
   }
 
   async #removeCompacted(context: RpcContext): Promise<void> {

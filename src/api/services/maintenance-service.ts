@@ -30,6 +30,7 @@ import {
 } from "../auth/named-tenant.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import type { ProcessControl } from "../process-control.ts";
+import { readsHeldAt } from "../holds/held-history.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
@@ -225,7 +226,8 @@ class MaintenanceService {
     const { node, machine } = runningKv(this.#dependencies.access);
     const answer = await this.#hashes.run(context.signal, () => {
       checkRoot(context, machine);
-      return machine.hashInTurns(revision, { signal: context.signal });
+      const readsHeld = readsHeldAt(revision, context, machine.auth.state);
+      return machine.hashInTurns(revision, { signal: context.signal, readsHeld });
     });
     if (answer.type === "rejected") {
       throw rejectionError(answer.code, answer.message);

@@ -20,6 +20,7 @@ export interface EventQuery {
   readonly range: KeyRange;
   readonly isWanted: (event: WatchEvent) => boolean;
   readonly withPrevious: boolean;
+  readonly readsHeld?: boolean | undefined;
   /**
    * Once a batch of watch events has this many bytes, the events of further revisions are left for
    * the next batch.

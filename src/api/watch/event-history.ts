@@ -188,7 +188,7 @@ export class EventHistory {
    */
   read(query: EventQuery): EventBatch | CompactedEvents {
     const from = this.#skip(query);
-    const page = this.#pageOf(from);
+    const page = this.#pageOf(from, query.readsHeld);
     if ("kind" in page) {
       return page;
     }
@@ -266,7 +266,7 @@ export class EventHistory {
    * Returns the page of watch events that holds `position`, and reads that page from the store if
    * it is not cached.
    */
-  #pageOf(position: EventPosition): EventPage | CompactedEvents {
+  #pageOf(position: EventPosition, readsHeld = false): EventPage | CompactedEvents {
     const at = firstIndex(this.#pages, ({ next }) => isAfter(next, position));
     const found = this.#pages[at];
     this.#uses += 1;
@@ -289,7 +289,7 @@ export class EventHistory {
         events.reduce((bytes, event) => bytes + event.bytes, 0),
       );
       return page;
-    });
+    }, readsHeld);
   }
 
   /**
@@ -320,7 +320,7 @@ export class EventHistory {
         }
       }
       return null;
-    });
+    }, query.readsHeld);
   }
 
   #insert(at: number, page: Pick<EventPage, "from" | "next" | "events">): EventPage {

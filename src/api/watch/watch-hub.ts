@@ -38,6 +38,8 @@ export interface WatchRequest {
 
 export interface Watch extends WatchRequest {
   readonly party: Party;
+  /** True if the watch also gets compacted events, as long as their rows are stored. */
+  readonly readsHeld?: boolean;
   /** The position of the next event to read. The client has all of the watch's earlier events. */
   next: EventPosition;
   /**
@@ -150,6 +152,11 @@ export class WatchHub implements ChangeListener {
   /** The revision up to which history has been compacted. Earlier events cannot be read. */
   get compactedRevision(): number {
     return this.#dependencies.machine.compaction().revision;
+  }
+
+  /** Watches with `readsHeld` can read all events after this revision. */
+  get sweptRevision(): number {
+    return this.#dependencies.machine.compaction().sweptRevision;
   }
 
   /**
@@ -421,6 +428,7 @@ export class WatchHub implements ChangeListener {
       range: watch.range,
       isWanted: (event) => isInRange(watch, event) && isWanted(watch, event),
       withPrevious: watch.withPrevious,
+      readsHeld: watch.readsHeld,
       bytesMax: this.gate.messageBytes(watch.party),
       fragmentBytesMax: watch.isFragmented ? this.#options.fragmentBytesMax : bytesMax,
     });

@@ -3,6 +3,7 @@ import type { Rights } from "../../state-machine/kv/auth/rights.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
 import { knownCaller } from "../auth/key-rights.ts";
+import { readsHeld } from "../holds/held-history.ts";
 import type { KeyRange } from "../../utils/range-tree.ts";
 import { AFTER_ALL_KEYS } from "../../utils/range-tree.ts";
 import {
@@ -26,6 +27,7 @@ const GO_CODES: Readonly<Partial<Record<ProposalRefusal["code"], string>>> = {
 export class WatchRights {
   /** Watches that start before this revision are told that it has been compacted. */
   readonly historyFrom: number;
+  readonly readsHeld: boolean;
   readonly #call: KeyspaceCall;
   readonly #auth: KvStateMachine["auth"];
   #last: Rights | ProposalRefusal | null = null;
@@ -34,6 +36,7 @@ export class WatchRights {
     this.#call = call;
     this.#auth = auth;
     this.historyFrom = historyFromFor(call, auth.state);
+    this.readsHeld = readsHeld(call, auth.state);
     checkOpen(call, auth.state, "stream");
   }
 

@@ -49,7 +49,7 @@ export interface WatchStreamDependencies {
   readonly context: Pick<RpcContext, "signal" | "stopping" | "disconnectUnread" | "party">;
   readonly write: WriteResponse;
   readonly encoder: WatchEncoder;
-  readonly rights: Pick<WatchRights, "observe" | "whyNotWatch" | "historyFrom">;
+  readonly rights: Pick<WatchRights, "observe" | "whyNotWatch" | "historyFrom" | "readsHeld">;
   readonly translation: KeyTranslation;
   /** Counts and limits the watches of the client's user. It is null if the client is not a user. */
   readonly meter: Pick<UserMeter, "watches" | "whyNotWatch" | "work"> | null;
@@ -289,9 +289,12 @@ export class WatchStream {
     }
     const { revision, compactedRevision } = this.#hub;
     const start = request.startRevision === 0 ? revision + 1 : request.startRevision;
-    const first = this.#hub.firstToRead(wanted.range, start);
+    const { historyFrom, readsHeld } = this.#dependencies.rights;
+    const isHeld = readsHeld && start > this.#hub.sweptRevision;
+    const first = isHeld ? start : this.#hub.firstToRead(wanted.range, start);
     const watch: StreamWatch = {
       ...wanted,
+      readsHeld,
       party: this.#dependencies.context.party,
       id: request.watchId === 0 ? this.#takeFreeId() : request.watchId,
       next: { revision: first, sub: 0 },
@@ -306,8 +309,8 @@ export class WatchStream {
         this.#woken.ring();
       },
     };
-    const { historyFrom } = this.#dependencies.rights;
-    const isCompacted = first < compactedRevision || (askedStart > 0 && askedStart < historyFrom);
+    const isCompacted =
+      (!isHeld && first < compactedRevision) || (askedStart > 0 && askedStart < historyFrom);
     this.#answer(
       { watchId: watch.id, created: true },
       createdRevision(isCompacted ? askedStart : first, revision),

@@ -22,7 +22,7 @@ import { memberAheadMs } from "./member-snapshot.ts";
 import { askHash, type BackupNotes, saveBackup } from "./save-backup.ts";
 import { clusterOfSnapshot } from "./snapshot-cluster.ts";
 import { holdHistory, holdName } from "../../etcd-client/history-holds.ts";
-import { ARCHIVER_HOLD_PREFIX } from "../../model/history-holds.ts";
+import { ARCHIVER_HOLD_PREFIX, HELD_HISTORY_HEADER } from "../../model/history-holds.ts";
 import { packLeaseIds } from "../../etcd-client/lease-ids.ts";
 
 /** The timeout for listing all leases. It is long enough for millions of leases. */
@@ -60,7 +60,7 @@ export class ClusterSource implements ChangeSource {
     const client = new KvClient(await this.#nextOptions(signal));
     const { destination, key } = this.#folder;
     const name = holdName(ARCHIVER_HOLD_PREFIX, destination.locationOf(key));
-    const member = await asking(this.#cluster, client.open());
+    const member = (await asking(this.#cluster, client.open())).with(HELD_HISTORY_HEADER, "1");
     return new ObservedMember(member, { ...this.#cluster, holdName: name }, signal);
   }
 

@@ -72,7 +72,7 @@ export interface SourceConnection extends Disposable {
   /** Starts a watch on all of the cluster's keys, beginning at `firstRevision`. */
   watch(firstRevision: number): ChangeWatch;
   /**
-   * Makes automatic compaction keep the oldest of these revisions that it still has. Returns why
+   * Makes the cluster keep the oldest of these revisions that it still has. Returns why
    * the cluster refuses that, or null. @throws SourceError
    */
   hold?(revisions: readonly number[]): Promise<string | null>;

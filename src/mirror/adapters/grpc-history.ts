@@ -2,6 +2,7 @@ import { unless } from "../../etcd-client/call-failure.ts";
 import { holdHistory, holdName } from "../../etcd-client/history-holds.ts";
 import { KV } from "../../gen/methods.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
+import { HELD_HISTORY_HEADER } from "../../model/history-holds.ts";
 import type { HistoryPort } from "../history-keeper.ts";
 import type { Source } from "../ports.ts";
 import { connectSource } from "./grpc-source.ts";
@@ -25,7 +26,11 @@ export function historyPort(
     sourceId: async () => (await (source ??= connectSource(links.source, prefix))).id,
     isCompactedAtSource: async (revision) => {
       const request = { key, revision, countOnly: true };
-      return (await unless(compacted, links.source.read("keys", KV.Range, request))) === null;
+      // The target follows what the source's clients see, even while other readers hold more.
+      const reading = links.source.repeat(({ keys }) =>
+        keys.with(HELD_HISTORY_HEADER, "0").call(KV.Range, request),
+      );
+      return (await unless(compacted, reading)) === null;
     },
     hold: ({ clusterId, space }, revisions) => {
       const hold = { name: holdName(`mirror-${name}-`, `${clusterId} ${space}`), revisions };

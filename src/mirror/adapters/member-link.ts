@@ -4,6 +4,7 @@ import { EtcdError, type EtcdFailure } from "../../etcd-client/etcd-error.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { type ClientMethod, isCallError } from "../../grpc/unary-client.ts";
 import { MirrorProblem, type ProblemReason } from "../problems.ts";
+import { HELD_HISTORY_HEADER } from "../../model/history-holds.ts";
 import { CLOSED_KEYSPACE_HEADER } from "../../model/keyspaces.ts";
 import { OLD_REVISION } from "../../state-machine/kv/auth/auth-texts.ts";
 import { MIB } from "../../utils/byte-units.ts";
@@ -142,10 +143,10 @@ export class MemberLink {
       throw signal.reason;
     }
     side.firstEndpoint = options.endpoints.indexOf(connection.endpoint);
-    const root = connection.with(
-      CLOSED_KEYSPACE_HEADER,
-      side.name === "Source" ? "fenced" : "target",
-    );
+    const root =
+      side.name === "Source"
+        ? connection.with(CLOSED_KEYSPACE_HEADER, "fenced").with(HELD_HISTORY_HEADER, "1")
+        : connection.with(CLOSED_KEYSPACE_HEADER, "target");
     this.#open = { root, keys: side.tenant === "" ? root : root.with(TENANT_HEADER, side.tenant) };
     return this.#open;
   }

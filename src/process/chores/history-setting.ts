@@ -30,7 +30,7 @@ export class HistorySetting {
    * until the operator says otherwise, because a user may have chosen a longer history.
    */
   #areDefault = false;
-  /** Says which archivers and mirrors automatic compaction waits for. */
+  /** Says which archivers and mirrors compaction waits for. */
   holdPolicy: HoldPolicy;
 
   constructor(ofOptions: HistoryBounds, dependencies: HistorySettingDependencies) {

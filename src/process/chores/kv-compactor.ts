@@ -19,7 +19,9 @@ import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
 import { isBeingRestored, RESTORE_HOLD_MINUTES } from "../../model/restore-gate.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
+import type { HistoryTimes } from "../holds/history-times.ts";
 import type { ReaderWait } from "../holds/reader-wait.ts";
+import type { SpaceCut } from "../holds/space-cut.ts";
 import { type ChoreProposal, LeaderChore } from "./leader-chore.ts";
 
 const POLL_INTERVAL_MS = 1000;
@@ -51,18 +53,20 @@ export interface KvCompactorDependencies {
   readonly bounds: () => HistoryBounds;
   /** Makes compaction wait for archivers and mirrors that are behind. */
   readonly readers?: Pick<ReaderWait, "limit" | "preparation"> | undefined;
+  readonly cut?: Pick<SpaceCut, "look"> | undefined;
+  readonly times?: Pick<HistoryTimes, "read" | "keep"> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 /**
- * Compacts the key history automatically when it exceeds its limits. While this node is the leader,
- * it proposes the same command as a client's `Compact`, so all members compact. `KvSweeper` then
- * removes the rows.
+ * Compacts the key history automatically when it exceeds its limits or fills a volume. While this
+ * node is the leader, it proposes the same command as a client's `Compact`, so all members compact.
+ * `KvSweeper` then removes the rows.
  */
 export class KvCompactor implements Disposable {
   readonly #dependencies: KvCompactorDependencies;
-  readonly #window = new HistoryWindow();
+  readonly #window: HistoryWindow;
   readonly #written = new WrittenRevisions();
   readonly #chore: LeaderChore;
   #counting: Disposable | null = null;
@@ -76,6 +80,7 @@ export class KvCompactor implements Disposable {
 
   constructor(dependencies: KvCompactorDependencies) {
     this.#dependencies = dependencies;
+    this.#window = new HistoryWindow(dependencies.times?.read());
     this.#chore = new LeaderChore(
       {
         pollIntervalMs: POLL_INTERVAL_MS,
@@ -93,17 +98,22 @@ export class KvCompactor implements Disposable {
   }
 
   #poll(atMs: number): ChoreProposal | null {
-    const { machine, readers } = this.#dependencies;
+    const { node, machine, readers, cut, times } = this.#dependencies;
     const bounds = this.#dependencies.bounds();
     const compaction = machine.compaction();
     const compacted = Math.max(compaction.revision, FIRST_REVISION);
     const revision = machine.settledRevision();
     const ruler = this.#ruler({ compacted, revision }, bounds);
+    const restoring = this.#heldForRestores(atMs);
     // A restore never suspends `maxRevisions`, because that limit protects the volumes.
-    const held = Math.max(this.#heldForRestores(atMs), beyondRevisions(ruler, bounds));
+    const held = Math.max(restoring, beyondRevisions(ruler, bounds));
     const beyond = this.#window.look({ atMs, revision }, bounds, ruler);
-    const due = Math.min(beyond, held);
-    const allowed = readers?.limit({ atMs, revision, compacted, due }) ?? due;
+    void times?.keep(this.#window.marks);
+    const limit = isBounded(bounds) && node.isLeader() ? restoring : 0;
+    const forSpace = cut?.look({ atMs, revision, compacted, limit }) ?? 0;
+    const due = Math.max(Math.min(beyond, held), forSpace, compaction.revision);
+    const swept = compaction.sweptRevision;
+    const allowed = readers?.limit({ atMs, revision, swept, due }) ?? due;
     const next = Math.min(allowed, ruler.afterFirst(STEP_REVISIONS_MAX));
     if (next <= compacted || !compaction.isSwept) {
       return null;

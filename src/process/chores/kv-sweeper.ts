@@ -8,6 +8,7 @@ import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts"
 import { SWEEP_CHANGES_MAX } from "../../state-machine/kv/writing/sweep.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
+import type { ReaderWait } from "../holds/reader-wait.ts";
 
 /**
  * How often to check for old rows that must be removed. Such work arises after a compaction or a
@@ -23,13 +24,26 @@ const SWEEP_TIMEOUT_MS = 10_000;
 const PAUSE_CHANGES: number = SWEEP_CHANGES_MAX / 2;
 const PAUSE_MAX_MS = 1000;
 const PAUSE_STEP_MS = 10;
+/**
+ * The sweeps stop this many sweeps before a hold. One that is meant for a large deletion removes
+ * history if another has finished that deletion first, and must not pass the hold either.
+ */
+const SWEEPS_BEFORE_HOLD = 3;
 
 export interface KvSweeperDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "propose">;
   readonly machine: Pick<
     KvStateMachine,
-    "auth" | "changeCount" | "compaction" | "observeDeletions" | "revision" | "settledRevision"
+    | "auth"
+    | "canSweepBefore"
+    | "changeCount"
+    | "compaction"
+    | "observeDeletions"
+    | "revision"
+    | "settledRevision"
   >;
+  /** Makes the sweeps wait for archivers and mirrors that are behind. */
+  readonly readers?: Pick<ReaderWait, "preparation" | "sweepLimit"> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -47,6 +61,8 @@ export class KvSweeper implements Disposable {
   #isSweeping = false;
   #pause: Disposable | null = null;
   #isDisposed = false;
+  /** The progress and the limit for which the sweeps were last found to be too close to a hold. */
+  #heldAt = "";
 
   constructor(dependencies: KvSweeperDependencies) {
     this.#dependencies = dependencies;
@@ -74,6 +90,20 @@ export class KvSweeper implements Disposable {
   get #isDue(): boolean {
     const { node, machine } = this.#dependencies;
     return !this.#isDisposed && node.isLeader() && !machine.compaction().isSwept;
+  }
+
+  #isHeld(): boolean {
+    const { machine, readers } = this.#dependencies;
+    const compaction = machine.compaction();
+    const limit = readers?.sweepLimit(compaction) ?? Infinity;
+    if (this.#isUrgent || limit >= compaction.revision) {
+      return false;
+    }
+    const at = `${compaction.sweptRevision} ${limit}`;
+    if (at !== this.#heldAt && !machine.canSweepBefore(limit, SWEEPS_BEFORE_HOLD)) {
+      this.#heldAt = at;
+    }
+    return at === this.#heldAt;
   }
 
   /**
@@ -116,12 +146,19 @@ export class KvSweeper implements Disposable {
   }
 
   async #sweep(): Promise<void> {
-    const { node, machine, clock, logger } = this.#dependencies;
+    const { node, machine, readers, clock, logger } = this.#dependencies;
     const propose = async (command: KvSweepCommand): Promise<unknown> =>
       await node.propose(encodeKvCommand(command), { deadlineMs: clock.now() + SWEEP_TIMEOUT_MS });
     this.#isSweeping = true;
     try {
       while (this.#isDue) {
+        const preparation = this.#isUrgent ? null : (readers?.preparation() ?? null);
+        if (preparation !== null) {
+          await preparation();
+        }
+        if (!this.#isDue || this.#isHeld()) {
+          return;
+        }
         const changeCount = machine.changeCount();
         const startMs = clock.now();
         await (this.#isUrgent

@@ -6,16 +6,19 @@ import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
 import type { GrpcTransport } from "../../transport/grpc-transport.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
-import type { HoldPlace } from "./hold-file.ts";
+import { HistoryTimes } from "./history-times.ts";
 import { ReaderWait } from "./reader-wait.ts";
-import { SharedHolds } from "./shared-holds.ts";
+import { type HoldPlace, SharedHolds } from "./shared-holds.ts";
+import { SpaceCut } from "./space-cut.ts";
 
 export interface NodeHolds {
   readonly shared: SharedHolds;
   readonly wait: ReaderWait;
+  readonly cut: SpaceCut;
+  readonly times: HistoryTimes;
 }
 
-/** Creates the parts of a member that make its automatic compaction wait for readers. */
+/** Creates the parts of a member that keep its history longer or shorter than its limits say. */
 export function createNodeHolds(
   place: HoldPlace & { readonly nodeId: NodeId },
   dependencies: {
@@ -63,5 +66,6 @@ export function createNodeHolds(
         .flatMap(({ volumes }) => volumes)
         .filter(({ nodeId }) => peers().includes(nodeId)),
   });
-  return { shared, wait };
+  const cut = new SpaceCut({ machine, volumes: wait, clock, logger });
+  return { shared, wait, cut, times: new HistoryTimes(place, { clock, logger, wallMs: Date.now }) };
 }

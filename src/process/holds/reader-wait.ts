@@ -1,6 +1,7 @@
 import { heldRevision, type HoldPolicy } from "../../model/history-holds.ts";
 import { HistoryWindow } from "../../state-machine/kv/history-window.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
+import type { CompactionProgress } from "../../state-machine/kv/rows/compaction.ts";
 import type { StorageSpace } from "../../storage/types.ts";
 import type { Logger } from "../../utils/logger.ts";
 import type { SharedHolds } from "./shared-holds.ts";
@@ -26,8 +27,9 @@ export interface ReaderWaitDependencies {
 export interface HistoryLook {
   readonly atMs: number;
   readonly revision: number;
-  readonly compacted: number;
-  /** The revision up to which the history would be compacted if there were no readers. */
+  /** The oldest revision whose rows are all still stored. */
+  readonly swept: number;
+  /** The revision up to which the history would be removed if there were no readers. */
   readonly due: number;
 }
 
@@ -41,7 +43,8 @@ interface Wait {
 }
 
 /**
- * Decides how long automatic compaction waits for the readers that hold history. A wait may use
+ * Decides how long the history is kept for the readers that hold it. An automatic compaction waits
+ * as a whole, and of a client's compaction only the sweeps do. A wait may use
  * half of the room that a volume or a tenant has left, so that the other half is there for the
  * writes that arrive until the space is free again.
  */
@@ -50,6 +53,7 @@ export class ReaderWait {
   readonly #lag = new HistoryWindow();
   #wait: Wait | null = null;
   #heldRevisions = 0;
+  #limit = 0;
   #lastGivenUp = "";
 
   constructor(dependencies: ReaderWaitDependencies) {
@@ -67,16 +71,38 @@ export class ReaderWait {
     return holds.isCurrent || policy().maxLagSeconds === 0 ? null : holds.exchange;
   }
 
-  /** Returns the revision up to which history may be compacted. Call it about every second. */
+  /** A volume of any member that has too little room for a wait, or undefined. */
+  get lowVolume(): Volume | undefined {
+    const { volume, otherVolumes } = this.#dependencies;
+    return [volume(), ...otherVolumes()].find(
+      (one) => one !== undefined && one.freeBytes < MARGINS_MIN * one.marginBytes,
+    );
+  }
+
+  /** Returns the revision that the sweeps must not pass. It lags behind if a reader holds one. */
+  sweepLimit({ revision, sweptRevision }: CompactionProgress): number {
+    return this.#oldest(sweptRevision).revision >= revision ? Infinity : this.#limit;
+  }
+
+  /** Returns the revision up to which history may be removed. Call it about every second. */
   limit(look: HistoryLook): number {
-    const { holds, policy, logger } = this.#dependencies;
-    const { atMs, compacted, due } = look;
+    this.#limit = this.#decide(look);
+    return this.#limit;
+  }
+
+  #oldest(swept: number): Pick<Wait, "reader" | "revision"> {
+    return this.#dependencies.holds
+      .inForce()
+      .map((hold) => ({ reader: hold.name, revision: heldRevision(hold, swept) ?? Infinity }))
+      .reduce((a, b) => (b.revision < a.revision ? b : a), { reader: "", revision: Infinity });
+  }
+
+  #decide(look: HistoryLook): number {
+    const { policy, logger } = this.#dependencies;
+    const { atMs, swept, due } = look;
     const { maxLagSeconds } = policy();
     const overdue = this.#lag.look(look, { maxAgeSeconds: maxLagSeconds, maxRevisions: 0 });
-    const oldest = holds
-      .inForce()
-      .map((hold) => ({ reader: hold.name, revision: heldRevision(hold, compacted) ?? Infinity }))
-      .reduce((a, b) => (b.revision < a.revision ? b : a), { reader: "", revision: Infinity });
+    const oldest = this.#oldest(swept);
     this.#heldRevisions = 0;
     if (oldest.revision >= due) {
       if (this.#wait?.isLogged === true) {
@@ -120,11 +146,8 @@ export class ReaderWait {
   }
 
   #whyNoRoom({ roomBytes }: Wait, due: number): string | null {
-    const { machine, volume, otherVolumes } = this.#dependencies;
-    const isLow = [volume(), ...otherVolumes()].some(
-      (one) => one !== undefined && one.freeBytes < MARGINS_MIN * one.marginBytes,
-    );
-    if (isLow || this.#roomBytes() < roomBytes / 2) {
+    const { machine } = this.#dependencies;
+    if (this.lowVolume !== undefined || this.#roomBytes() < roomBytes / 2) {
       return "a volume is getting full";
     }
     const { state } = machine.auth;

@@ -1,13 +1,17 @@
+import { toSharedHold } from "../../api/holds/hold-messages.ts";
 import type { HoldsPort } from "../../api/node-access.ts";
 import type { HistoryHold, SharedHold } from "../../model/history-holds.ts";
 import type { NodeId } from "../../raft/types.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { integerAt, listAt, textAt } from "../../utils/json.ts";
 import type { Logger } from "../../utils/logger.ts";
-import { type HoldPlace, readHolds, writeHolds } from "./hold-file.ts";
 import { HoldTable, type HoldTableDependencies } from "./hold-table.ts";
+import { readAged, type SideFile, writeAged } from "./side-file.ts";
 
 /** Members that were down or are new learn the hold of a dead reader within this time. */
 const EXCHANGE_MS = 30_000;
+
+export type HoldPlace = Omit<SideFile, "name">;
 
 export interface SharedHoldsDependencies extends HoldTableDependencies {
   readonly clock: Pick<Clock, "now" | "every">;
@@ -27,7 +31,7 @@ export interface SharedHoldsDependencies extends HoldTableDependencies {
  * backups and mirrors must not copy them. A lost hold only means that compaction does not wait.
  */
 export class SharedHolds implements HoldsPort, Disposable {
-  readonly #place: HoldPlace;
+  readonly #file: SideFile;
   readonly #dependencies: SharedHoldsDependencies;
   readonly #table: HoldTable;
   readonly #closing = new AbortController();
@@ -38,11 +42,11 @@ export class SharedHolds implements HoldsPort, Disposable {
   #exchangedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(place: HoldPlace, dependencies: SharedHoldsDependencies) {
-    this.#place = place;
+    this.#file = { ...place, name: "holds" };
     this.#dependencies = dependencies;
     this.#table = new HoldTable(dependencies);
     try {
-      this.#table.merge(readHolds(place, dependencies.wallMs()));
+      this.#table.merge(readAged(this.#file, dependencies.wallMs()).map(holdOf));
     } catch (err) {
       dependencies.logger.warn("the stored holds on the history cannot be read", { err });
     }
@@ -108,8 +112,7 @@ export class SharedHolds implements HoldsPort, Disposable {
   }
 
   async #write(): Promise<void> {
-    const writtenMs = this.#dependencies.wallMs();
-    await writeHolds(this.#place, { holds: this.#table.all(), writtenMs });
+    await writeAged(this.#file, this.#table.all(), this.#dependencies.wallMs());
   }
 
   /**
@@ -141,4 +144,14 @@ export class SharedHolds implements HoldsPort, Disposable {
       return running;
     };
   }
+}
+
+function holdOf({ item, ageMs }: { readonly item: unknown; readonly ageMs: number }): SharedHold {
+  return toSharedHold({
+    name: textAt(item, "name"),
+    host: textAt(item, "host"),
+    revisions: listAt(item, "revisions").map(Number),
+    version: integerAt(item, "version"),
+    ageMs,
+  });
 }

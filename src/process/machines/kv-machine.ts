@@ -108,9 +108,11 @@ function start(
       ...common,
       bounds: parts.historyBounds,
       readers: holds.wait,
+      cut: holds.cut,
+      times: holds.times,
       formatVersion: () => node.status().formats.used,
     }),
-    new KvSweeper(common),
+    new KvSweeper({ ...common, readers: holds.wait }),
     new FormatSwitch({ version: FORMAT_VERSION_VALUE_FILES, delayMs }, common),
     createCheckpointSwitch(options, common),
     new KeyCounter({
@@ -136,7 +138,7 @@ function start(
     readCopies: (wanted) => readCopies(wanted, { storage, kv: machine }),
     whileRunning: () => undefined,
     [Symbol.dispose]() {
-      for (const part of [leases, holds.shared, ...chores]) {
+      for (const part of [leases, holds.shared, holds.cut, ...chores]) {
         part[Symbol.dispose]();
       }
     },

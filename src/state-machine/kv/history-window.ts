@@ -35,7 +35,7 @@ export const HISTORY_REVISIONS_MAX = 1_000_000_000_000;
  */
 const GRAINS = 100;
 
-interface Mark {
+export interface RevisionMark {
   readonly atMs: number;
   /** The latest revision at the time `atMs`. */
   readonly revision: number;
@@ -43,15 +43,24 @@ interface Mark {
 
 /**
  * Finds the revision up to which history exceeds its retention limits and may be compacted. It
- * remembers when it saw each revision, but only in memory, so after a restart it compacts too late,
- * never too early. Every member tracks this, because any member may become the leader.
+ * remembers when it saw each revision. Every member tracks this, because any member may become the
+ * leader.
  */
 export class HistoryWindow {
   /**
    * Samples of which revision was the latest at which time, oldest first. Of the samples that are
    * older than the history's maximum age, only the newest is kept.
    */
-  #marks: Mark[] = [];
+  readonly #marks: RevisionMark[];
+
+  /** `marks` are those of an earlier process. */
+  constructor(marks: readonly RevisionMark[] = []) {
+    this.#marks = [...marks];
+  }
+
+  get marks(): readonly RevisionMark[] {
+    return this.#marks;
+  }
 
   /**
    * Records the latest applied revision, and returns the revision up to which history may be
@@ -59,29 +68,29 @@ export class HistoryWindow {
    * and so treats it as younger than it is.
    */
   look(
-    now: Mark,
+    now: RevisionMark,
     bounds: HistoryBounds,
     ruler: RevisionRuler = consecutiveRevisions({ ...now, compacted: 0 }),
   ): number {
     return Math.max(this.#beyondAge(now, bounds), beyondRevisions(ruler, bounds));
   }
 
-  #beyondAge(now: Mark, { maxAgeSeconds }: HistoryBounds): number {
+  #beyondAge(now: RevisionMark, { maxAgeSeconds }: HistoryBounds): number {
+    // The marks stay, because a member learns the operator's limits only after its start.
     if (maxAgeSeconds === 0) {
-      this.#marks = [];
       return 0;
     }
     const maxAgeMs = maxAgeSeconds * 1000;
     const last = this.#marks.at(-1);
     if (
       last === undefined ||
-      (now.revision !== last.revision && now.atMs - last.atMs >= maxAgeMs / GRAINS)
+      (now.revision > last.revision && now.atMs - last.atMs >= maxAgeMs / GRAINS)
     ) {
       this.#marks.push(now);
     }
     const outdated = this.#marks.findLastIndex(({ atMs }) => now.atMs - atMs >= maxAgeMs);
     this.#marks.splice(0, outdated);
-    return outdated === -1 ? 0 : (this.#marks[0]?.revision ?? 0);
+    return outdated === -1 ? 0 : Math.min(now.revision, this.#marks[0]?.revision ?? 0);
   }
 }
 

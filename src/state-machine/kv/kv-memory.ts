@@ -8,7 +8,12 @@ import type { KvStateMachineOptions } from "./kv-options.ts";
 import { ChangeFeed } from "./reading/change-feed.ts";
 import { RecordCache } from "./reading/record-cache.ts";
 import type { StoreView, StoreViews } from "./reading/store-views.ts";
-import { isSwept, type LastCompaction } from "./rows/compaction.ts";
+import {
+  type CompactionProgress,
+  isSwept,
+  type LastCompaction,
+  sweptRevision,
+} from "./rows/compaction.ts";
 import { ForgottenDeletions } from "./rows/forgotten-deletions.ts";
 import type { KeyBounds } from "./rows/key-bounds.ts";
 import { LeaseTable } from "./rows/leases.ts";
@@ -117,9 +122,13 @@ export class KvMemory {
     return first === undefined ? this.#state.revision : first.revision - 1;
   }
 
-  compaction(): { readonly revision: number; readonly isSwept: boolean } {
+  compaction(): CompactionProgress {
     const { compaction, deletions } = this.#state;
-    return { revision: compaction.revision, isSwept: isSwept(compaction) && deletions.isEmpty };
+    return {
+      revision: compaction.revision,
+      sweptRevision: sweptRevision(compaction),
+      isSwept: isSwept(compaction) && deletions.isEmpty,
+    };
   }
 
   /** Replaces the memory by what the store holds, at the start or after a snapshot. */

@@ -13,6 +13,7 @@ import type { ReadSteps } from "./reading/read-pacer.ts";
 import { recentRecords } from "./reading/recent-records.ts";
 import type { StoreView, StoreViews } from "./reading/store-views.ts";
 import { areUnchanged } from "./reading/unchanged-keys.ts";
+import { sweptRevision } from "./rows/compaction.ts";
 import { ForgottenDeletions } from "./rows/forgotten-deletions.ts";
 import type { KeyBounds } from "./rows/key-bounds.ts";
 import { runAtOnce } from "./rows/pages.ts";
@@ -62,6 +63,7 @@ export class KvReader {
       past: () => past,
       revision,
       compactedRevision: compaction.revision,
+      sweptRevision: sweptRevision(compaction),
       resultBytesMax: this.resultBytesMax,
     };
   }

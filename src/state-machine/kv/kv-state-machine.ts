@@ -42,7 +42,7 @@ import { isProbablyLong, type OpenRange, type RangeSource, rangeSteps } from "./
 import { StoreViews } from "./reading/store-views.ts";
 import { withTailsLater } from "./reading/tail-steps.ts";
 import type { UnfinishedDeletion } from "./reading/unfinished-deletions.ts";
-import { whyNotCompact } from "./rows/compaction.ts";
+import { type CompactionProgress, whyNotCompact } from "./rows/compaction.ts";
 import { type KeyBounds, keyBounds, isEmpty } from "./rows/key-bounds.ts";
 import { latestBounds, latestKey } from "./rows/layout.ts";
 import { type LeaseTable, countLeaseKeys, hasLeaseKeyWith, leaseKeySteps } from "./rows/leases.ts";
@@ -58,6 +58,7 @@ import { findLargerForm } from "./writing/larger-form.ts";
 import { whyNotWithLostValues } from "./writing/lost-values.ts";
 import { type Preparation, prepareSteps } from "./writing/prepared-compares.ts";
 import { whyNotReadAtOnce } from "./writing/read-cost.ts";
+import { sweepsEndBefore } from "./writing/sweep.ts";
 import { type TxnState, txnSteps } from "./writing/txn-steps.ts";
 
 export interface KvStateMachineDependencies {
@@ -154,8 +155,15 @@ export class KvStateMachine implements StateMachine {
    * many keys have made unreadable are removed. If not, sweeps (the commands that remove such rows)
    * must be proposed.
    */
-  compaction(): { readonly revision: number; readonly isSwept: boolean } {
+  compaction(): CompactionProgress {
     return this.#memory.compaction();
+  }
+
+  /** Returns true if so many sweeps would leave everything that a read at `revision` needs. */
+  canSweepBefore(revision: number, sweeps: number): boolean {
+    return this.#views.read((view) =>
+      sweepsEndBefore(view, this.#memory.stateAt(view).compaction, { revision, sweeps }),
+    );
   }
 
   /** Why the applied state would refuse to be compacted up to `revision`; null if it would not. */
@@ -335,12 +343,12 @@ export class KvStateMachine implements StateMachine {
 
   /**
    * Calls `read` with a reader of all past puts and deletions, including those of the last batch of
-   * log entries.
+   * log entries. With `readsHeld`, it also has the compacted changes that are not swept yet.
    *
    * @throws StateMachineError CLOSED.
    */
-  readChanges<Result>(read: (reader: ChangeReader) => Result): Result {
-    return this.#memory.feed.read(read);
+  readChanges<Result>(read: (reader: ChangeReader) => Result, readsHeld = false): Result {
+    return this.#memory.feed.read(read, readsHeld);
   }
 
   /**
@@ -501,12 +509,12 @@ export class KvStateMachine implements StateMachine {
    */
   async hashInTurns(
     revision: number,
-    options: { readonly signal: AbortSignal },
+    options: { readonly signal: AbortSignal; readonly readsHeld?: boolean },
   ): Promise<KvHash | KvRefusal> {
     const last = this.#memory.lastCompaction;
     // The hash is meant to check the rows on disk, so it does not use the records in the cache.
     const answer = await this.#reader.readInSlices(options.signal, (source) =>
-      hashSteps(revision, { ...source, latest: storedRecords(source.past()) }),
+      hashSteps(revision, { ...source, latest: storedRecords(source.past()) }, options),
     );
     return answer.type === "hash" && revision === last?.revision
       ? { ...answer, compactedRevision: last.before }

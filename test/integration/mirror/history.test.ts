@@ -1,8 +1,9 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
+import { HELD_HISTORY_HEADER } from "../../../src/model/history-holds.ts";
 import { findEtcd } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
-import { latin1, type UserClient } from "../../support/user-client.ts";
+import { latin1, UserClient } from "../../support/user-client.ts";
 import { MirrorSide, startEtcd } from "./mirror-stage.ts";
 
 const etcd = findEtcd();
@@ -68,6 +69,46 @@ describe("the history of a mirror's source", () => {
     expect(await metric(next, "compacted_revision")).toBeLessThanOrEqual(0);
   });
 
+  it("is kept for a stopped mirror although root compacts it, but only for the mirror", async () => {
+    const [old, next] = await Promise.all([MirrorSide.start(true), MirrorSide.start(true)]);
+    const { root } = old.shared;
+    const tenant = await old.shared.add({ name: "t" });
+    const first = await next.mirror(...old.asSource);
+    await first.shows({ reason: "Following", position: await write(root, 100) });
+    await reaches(old, "history_holds", 1);
+    await first.stop();
+    const [middle, position] = [await write(root, 100), await write(root, 100)];
+    await root.compact(position);
+    await eventually(async () => expect(await metric(old, "held_revisions")).toBeGreaterThan(200));
+
+    const range = { key: latin1("last"), revision: middle };
+    const asking = ({ address, login }: UserClient): UserClient => {
+      const headers = { ...login.headers, [HELD_HISTORY_HEADER]: "1" };
+      const client = new UserClient(address, { ...login, headers });
+      onTestFinished(() => client.close());
+      return client;
+    };
+    const holder = asking(root);
+    await expect(root.range(range)).rejects.toThrow("has been compacted");
+    await expect(asking(tenant).range(range)).rejects.toThrow("has been compacted");
+    expect((await holder.range(range)).kvs[0]?.modRevision).toBe(middle);
+    const watch = root.watch();
+    watch.create({ key: "last", startRevision: middle });
+    await watch.receive();
+    expect(await watch.receive()).toMatchObject({ canceled: true, compactRevision: position });
+    await watch.leave();
+
+    const second = await next.mirror(...old.asSource);
+    await second.shows({ reason: "Following", position });
+    await reaches(old, "held_revisions", 0);
+    expect(await second.stop()).not.toMatch(/again|Copying/);
+    await eventually(() => expect(holder.range(range)).rejects.toThrow("compacted"));
+
+    await root.compact(await write(root, 100), { physical: true });
+    const held = { ...range, revision: position };
+    await expect(holder.range(held)).rejects.toThrow("has been compacted");
+  });
+
   it("is only held by root, and neither delays a Compact nor fills a tenant", async () => {
     const cluster = await startWithShortHistory();
     const { shared } = cluster;
@@ -83,7 +124,7 @@ describe("the history of a mirror's source", () => {
     await shared.storedBytes("t");
     await write(tenant, 1200, "x".repeat(1000));
     await reaches(cluster, "held_revisions", 199);
-    await shared.root.compact(10);
+    await shared.root.compact(10, { physical: true });
     await reaches(cluster, "compacted_revision", 20);
     const listed = await cluster.run("kv", "holds", "--json");
     expect(JSON.parse(listed.stdout)).toMatchObject({ holds: [{ name: "dead", revision: 20 }] });

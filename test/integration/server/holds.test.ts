@@ -7,7 +7,7 @@ import { startRaftctl } from "../../support/raftctl-child.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 import { UserClient } from "../../support/user-client.ts";
 
-it("keeps the history for a dead archiver through restarts and under a new leader", async () => {
+it("keeps the history for a dead archiver through restarts, elections and a client's compaction", async () => {
   const cluster = await RaftCluster.bootstrap({
     elections: USUAL_ELECTIONS,
     args: ["--compaction-max-revisions=1000"],
@@ -61,8 +61,10 @@ it("keeps the history for a dead archiver through restarts and under a new leade
   const leader = await cluster.leader();
   await eventually(async () => expect(await metric(leader, "held_revisions")).toBeGreaterThan(100));
 
+  await client.compact(await metric(2, "revision"));
+
   const printed = await archive(leader, async () =>
-    expect(await metric(leader, "compacted_revision")).toBeGreaterThan(100),
+    expect(await metric(leader, "held_revisions")).toBe(0),
   );
   expect(printed).not.toContain("timeline");
 });

@@ -142,6 +142,25 @@ describe("an archive in a simulation", () => {
     }
   });
 
+  it.each(SEEDS)("has no gap although clients compact, with seed %i", async (seed) => {
+    const world = createRandomWorld(seed);
+    world.cluster.waitsForHold = true;
+    const settings = { ...ROOMY, bufferBytes: world.random.pick([1500, 1e9]) };
+    const run = { writers: [new Writer(world, settings)], ended: [], settings, compacts: true };
+    await write(world, 15);
+    await world.time.advance(60_000);
+    for (let round = 0; round < 20; round += 1) {
+      await disturb(world, run);
+      await write(world, world.random.below(15));
+    }
+    await world.time.advance(150_000);
+
+    expect(await timelineIn(world.bucket)).toMatchObject({ gaps: [] });
+    expect(world.cluster.sweptRevision).toBeGreaterThan(15);
+    await expectNewest(world);
+    await checkTimeline(world, 10);
+  });
+
   it("has a change within six seconds, and all that it has seen once the cluster is gone", async () => {
     const world = createWorld(1);
     const writer = new Writer(world, ROOMY);

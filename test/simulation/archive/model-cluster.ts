@@ -11,6 +11,7 @@ import {
   FORMAT_VERSION_KEYSPACES,
   FORMAT_VERSION_USERS,
 } from "../../../src/model/format-versions.ts";
+import { heldRevision } from "../../../src/model/history-holds.ts";
 import type { KeyValue } from "../../../src/model/key-value.ts";
 import { Random } from "../../support/random.ts";
 import { KvDriver, put, remove } from "../../support/kv-driver.ts";
@@ -55,6 +56,11 @@ export class ModelCluster {
   readonly revisions: Revision[];
   readonly userSets: { readonly timeMs: number; readonly names: readonly string[] }[];
   compactedRevision = 0;
+  /** The oldest revision that an archiver can read. */
+  sweptRevision = 0;
+  /** If this is false, the cluster has given up waiting for its archiver. */
+  waitsForHold = false;
+  #held: readonly number[] = [];
   /** The share of the random changes that are jumps of the revision. */
   jumpPercent = 0;
   #formatVersion = FORMAT_VERSION_USERS;
@@ -243,6 +249,14 @@ export class ModelCluster {
       this.compactedRevision = this.revision;
       await this.#driver.done({ type: "compact", revision: this.revision });
     }
+    this.hold(this.#held);
+  }
+
+  hold(revisions: readonly number[]): null {
+    this.#held = this.waitsForHold ? revisions : [];
+    const held = heldRevision({ name: "", host: "", revisions: this.#held }, this.sweptRevision);
+    this.sweptRevision = Math.min(held ?? Infinity, this.compactedRevision);
+    return null;
   }
 
   observe(leases: readonly Int64[]): Observation {
@@ -261,7 +275,7 @@ export class ModelCluster {
 
   /** Returns null if the cluster does not have the revision. */
   hash(revision: number): number | null {
-    const records = revision < this.compactedRevision ? null : this.at(revision)?.records;
+    const records = revision < this.sweptRevision ? null : this.at(revision)?.records;
     const lines = [...(records ?? [])].map(
       ([key, { value, ...facts }]) =>
         `${key} ${Buffer.from(value).toString()} ${Object.values(facts).join()}`,

@@ -189,7 +189,7 @@ export class Writer {
             await this.#sleep(500);
             check();
           }
-          if (next < cluster.compactedRevision) {
+          if (next < cluster.sweptRevision) {
             return { kind: "lost", why: "compacted" };
           }
           // A watch reports a revision without changes only as its progress, after all events.
@@ -215,6 +215,7 @@ export class Writer {
         }),
       leaseIds: () => ask(() => [...cluster.leases.keys()]),
       hash: (revision) => ask(() => cluster.hash(revision)),
+      ...(cluster.waitsForHold && { hold: (revisions) => ask(() => cluster.hold(revisions)) }),
     };
   }
 }

@@ -202,3 +202,18 @@ tests:
         eval_time: 360m
         exp_samples:
           - { labels: '{raftcluster="forgotten"}', value: 1 }
+  - interval: 1m
+    input_series:
+      - series: raft_kv_early_compactions_total{raftcluster="small"}
+        values: 0+0x9 1+0x70
+    promql_expr_test:
+      - &early
+        expr: count by (raftcluster) (ALERTS{alertname="RaftHistoryCompactedEarly"})
+        eval_time: 10m
+        exp_samples: []
+      - <<: *early
+        eval_time: 11m
+        exp_samples:
+          - { labels: '{raftcluster="small"}', value: 1 }
+      - <<: *early
+        eval_time: 75m

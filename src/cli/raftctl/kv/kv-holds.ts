@@ -26,7 +26,7 @@ export async function kvHolds(context: CommandContext): Promise<ExitCode> {
   }
   const listed = await supported(member.call(HOLDS.List, {}));
   const holds = listed.holds.map(toSharedHold).map((hold) => {
-    const revision = heldRevision(hold, listed.compactedRevision);
+    const revision = heldRevision(hold, listed.compactedRevision - listed.unsweptRevisions);
     return {
       name: hold.name,
       host: hold.host,

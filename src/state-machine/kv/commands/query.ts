@@ -28,6 +28,8 @@ export interface KvRangeRequest {
   readonly maxModRevision: number;
   readonly minCreateRevision: number;
   readonly maxCreateRevision: number;
+  /** Allows a compacted revision whose rows are not swept yet. It is never part of a command. */
+  readonly readsHeld?: boolean;
 }
 
 /**

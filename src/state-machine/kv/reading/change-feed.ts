@@ -1,3 +1,4 @@
+import { sweptRevision } from "../rows/compaction.ts";
 import type { LargeDeletions } from "../rows/large-deletions.ts";
 import { type StoredState, storedCompaction } from "../rows/stored-state.ts";
 import {
@@ -81,9 +82,11 @@ export class ChangeFeed {
     this.#remembered = changes ?? this.#remembered;
   }
 
-  read<Result>(read: (reader: ChangeReader) => Result): Result {
-    return this.#views.read((view) =>
-      read(new ChangeReader(storedCompaction(view), { view, remembered: this.#remembered })),
-    );
+  read<Result>(read: (reader: ChangeReader) => Result, readsHeld: boolean): Result {
+    return this.#views.read((view) => {
+      const stored = storedCompaction(view);
+      const compaction = readsHeld ? { ...stored, revision: sweptRevision(stored) } : stored;
+      return read(new ChangeReader(compaction, { view, remembered: this.#remembered }));
+    });
   }
 }

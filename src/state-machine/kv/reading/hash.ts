@@ -2,10 +2,11 @@ import { Buffer } from "node:buffer";
 import { crc32c } from "../../../utils/crc32c.ts";
 import { COMPACTED_REVISION, FUTURE_REVISION } from "../commands/etcd-errors.ts";
 import type { KvRefusal } from "../commands/operations.ts";
+import type { KvRangeRequest } from "../commands/query.ts";
 import { ALL_KEYS } from "../rows/key-bounds.ts";
 import { type LocatedRecord, recordsAt, recordsOf } from "../rows/records-at.ts";
 import { plainRecord } from "../rows/stored-record.ts";
-import type { RangeSource } from "./range.ts";
+import { oldestReadable, type RangeSource } from "./range.ts";
 
 /**
  * The hash that etcd reports when it has no keys. It is not 0, which clients take for a missing
@@ -33,12 +34,13 @@ export interface KvHash {
 export function* hashSteps(
   revision: number,
   source: RangeSource,
+  read: Pick<KvRangeRequest, "readsHeld"> = {},
 ): Generator<void, KvHash | KvRefusal, void> {
   const { revision: current, compactedRevision } = source;
   if (revision > current) {
     return { type: "rejected", code: "OUT_OF_RANGE", message: FUTURE_REVISION };
   }
-  if (revision > 0 && revision < compactedRevision) {
+  if (revision > 0 && revision < oldestReadable(source, read)) {
     return { type: "rejected", code: "OUT_OF_RANGE", message: COMPACTED_REVISION };
   }
   // As in etcd, only revision 0 means the latest. A negative revision is hashed as an empty state.

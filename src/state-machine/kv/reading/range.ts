@@ -114,6 +114,8 @@ export interface RangeSource {
   readonly revision: number;
   /** The compacted revision. Lower revisions cannot be read any more. */
   readonly compactedRevision: number;
+  /** The oldest revision for a read with `readsHeld`. The default is the compacted revision. */
+  readonly sweptRevision?: number;
   readonly resultBytesMax: number;
   /**
    * Counts keys against the caller's limit on keys read, such as a transaction's, and returns false
@@ -187,7 +189,7 @@ export function* collectSteps(
   if (request.revision > current) {
     return { kind: "rejected", code: "OUT_OF_RANGE", message: FUTURE_REVISION };
   }
-  if (request.revision > 0 && request.revision < source.compactedRevision) {
+  if (request.revision > 0 && request.revision < oldestReadable(source, request)) {
     return { kind: "rejected", code: "OUT_OF_RANGE", message: COMPACTED_REVISION };
   }
   const collector = new RangeCollector(request, source);
@@ -364,6 +366,13 @@ function headOf({ key, record }: LocatedRecord, request: KvRangeRequest): KvHead
   } = decodeHead(record);
   const valueBytes = request.keysOnly ? 0 : storedBytes;
   return { key, record, createRevision, modRevision, version, lease, valueBytes };
+}
+
+export function oldestReadable(
+  { compactedRevision, sweptRevision = compactedRevision }: RangeSource,
+  { readsHeld }: Pick<KvRangeRequest, "readsHeld">,
+): number {
+  return readsHeld === true ? sweptRevision : compactedRevision;
 }
 
 /** Lets a long range reuse the unchanged rows that were cached at earlier revisions. */

@@ -28,6 +28,14 @@ export interface LastCompaction {
   readonly before: number;
 }
 
+export interface CompactionProgress {
+  readonly revision: number;
+  /** The oldest revision that a reader with a hold can still read. */
+  readonly sweptRevision: number;
+  /** False while rows of compacted revisions or of large deletions are left to be removed. */
+  readonly isSwept: boolean;
+}
+
 export const NO_COMPACTION: Compaction = { revision: -1, next: { revision: 0, sub: 0 } };
 
 /** Why history cannot be compacted up to `revision`, in etcd's words; null if it can. */
@@ -49,6 +57,14 @@ export function whyNotCompact(
  */
 export function isSwept({ revision, next }: Compaction): boolean {
   return next.revision > revision;
+}
+
+/**
+ * Returns the oldest revision whose rows are all still stored. It is below the compacted revision
+ * until the sweeps have finished.
+ */
+export function sweptRevision({ revision, next }: Compaction): number {
+  return Math.min(revision, next.sub > 0 ? next.revision : next.revision - 1);
 }
 
 export function encodeCompaction({ revision, next }: Compaction): Buffer {

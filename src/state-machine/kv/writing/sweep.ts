@@ -62,3 +62,21 @@ export function nextSweep(view: KeyValueView, compaction: Compaction): Sweep {
   }
   return { keys, deleted, after: { revision, next: end } };
 }
+
+/** Returns true if the next sweeps remove only changes up to `revision`. */
+export function sweepsEndBefore(
+  view: KeyValueView,
+  { next }: Compaction,
+  { revision, sweeps }: { readonly revision: number; readonly sweeps: number },
+): boolean {
+  const end = changeKey({ revision: revision + 1, sub: 0 });
+  let missing = sweeps * SWEEP_CHANGES_MAX;
+  const range = { start: changeKey(next), end, areHeadsEnough: true };
+  for (const page of next.revision > revision ? [] : scanPages(view, range)) {
+    missing -= page.length;
+    if (missing <= 0) {
+      return true;
+    }
+  }
+  return false;
+}

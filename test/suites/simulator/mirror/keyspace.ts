@@ -104,7 +104,8 @@ export class SimKeyspace {
     machine: KvStateMachine = this.cluster.kv.machine,
   ): readonly CopiedChange[] {
     const range = rangeOfPrefix(this.name + this.prefix);
-    const result = machine.range({ ...KV_RANGE_DEFAULTS, ...range, revision });
+    const readsHeld = !this.cluster.isEtcd && revision >= this.gate.historyFrom - 1;
+    const result = machine.range({ ...KV_RANGE_DEFAULTS, ...range, revision, readsHeld });
     if (result.kind === "rejected") {
       throw new MirrorProblem("SourceCompacted", result.message);
     }

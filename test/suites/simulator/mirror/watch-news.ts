@@ -35,5 +35,5 @@ export function newsFrom(world: World, keyspace: SimKeyspace, from: number): Wat
         return keyspace.changeOf(change.revision, fromByteString(change.key), record);
       });
     return { kind: "changes", changes, through: page.next.revision - 1 };
-  });
+  }, !keyspace.cluster.isEtcd);
 }

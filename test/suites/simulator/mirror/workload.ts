@@ -110,7 +110,9 @@ export class Workload {
     if (world.hasFault(4)) {
       await cluster.apply({ type: "compact", revision: cluster.revision - random.below(3) });
     }
-    if (!machine.compaction().isSwept) {
+    // Until the sweep, a mirror still reads what a client has compacted.
+    const isHeld = machine.settledRevision() === cluster.revision && random.chance(90);
+    if (!machine.compaction().isSwept && (cluster.isEtcd || !isHeld)) {
       await cluster.apply({ type: "sweep" });
     }
     if (world.hasFault(0.7)) {

@@ -13,7 +13,7 @@ function setup(): EventHistory {
     { bytesMax: Number.POSITIVE_INFINITY, revision: 0 },
     {
       machine: {
-        compaction: () => ({ revision: -1, isSwept: true }),
+        compaction: () => ({ revision: -1, sweptRevision: -1, isSwept: true }),
         readChanges: () => {
           throw new Error("everything is in memory");
         },

@@ -78,6 +78,7 @@ it("drops the part of a revision whose rest was compacted, so that no other watc
       encoder: new WatchEncoder((revision) => ({ revision })),
       rights: {
         historyFrom: 0,
+        readsHeld: false,
         observe: () => ({ [Symbol.dispose]: () => undefined }),
         whyNotWatch: () => null,
       },

@@ -63,7 +63,11 @@ describe("compaction by itself", () => {
         changeCount: () => 0,
         readRows: empty.readRows.bind(empty),
         settledRevision: () => this.revision,
-        compaction: () => ({ revision: this.compacted, isSwept: this.isSwept }),
+        compaction: () => ({
+          revision: this.compacted,
+          sweptRevision: this.compacted,
+          isSwept: this.isSwept,
+        }),
       };
       const bounds = (): HistoryBounds => this.bounds;
       compactors.push(

@@ -68,7 +68,8 @@ describe("the removal of compacted rows", () => {
       changeCount: () => state.changes?.count ?? 0,
       revision: () => 9,
       settledRevision: () => (state.hasLargeDeletion === true ? 8 : 9),
-      compaction: () => ({ revision: 5, isSwept: state.sweepsLeft === 0 }),
+      canSweepBefore: () => true,
+      compaction: () => ({ revision: 5, sweptRevision: 0, isSwept: state.sweepsLeft === 0 }),
     };
     sweepers.push(new KvSweeper({ node, machine, clock, logger: SILENT_LOGGER }));
     return { clock, deleteMany: () => deleteMany(), proposed };

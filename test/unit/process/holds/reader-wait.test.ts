@@ -32,7 +32,7 @@ class Store {
     while (this.#second < second) {
       const revision = (this.#second += 1);
       const { compacted } = this;
-      const look = { atMs: revision * 1000, revision, compacted, due: revision - 100 };
+      const look = { atMs: revision * 1000, revision, swept: compacted, due: revision - 100 };
       this.compacted = Math.max(compacted, this.wait.limit(look));
     }
     return this.compacted;
