@@ -149,6 +149,12 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches('^[^\\s]+$')
                       message: "spec.image must be an image reference without white space; leave it out for the operator's default"
+                maxFormatVersion:
+                  description: The highest disk format that the cluster may begin to use, so that it can still be downgraded. A request that needs a newer one is refused, but a recovery, a restore or a fence goes ahead. The condition FormatLimited reports that. A change restarts nothing.
+                  type: integer
+                  format: int32
+                  minimum: 1
+                  maximum: 1000
                 imagePullPolicy:
                   description: When the image is pulled, as for any container.
                   type: string
@@ -961,6 +967,9 @@ spec:
                       x-kubernetes-validations:
                         - rule: (self.matches('^([^ ]+( [^ ]+){4}|\\s*\\S+(\\s+\\S+){4}\\s*|@(hourly|daily|midnight|weekly|monthly|yearly|annually|every [^ ]+))$'))
                           message: "spec.backup.trialRestore must have five fields: minute, hour, day of the month, month and day of the week; or use @hourly, @daily, @midnight, @weekly, @monthly, @yearly, @annually or @every DURATION"
+                    whileStandby:
+                      description: If true, backups are also made while the cluster is the target of a mirror. A backup fails, and is retried, while the mirror's copy is incomplete. The continuous backup still begins only after the promotion.
+                      type: boolean
                     suspend:
                       description: If true, no scheduled backups are made and the continuous backup stops.
                       type: boolean
@@ -1068,6 +1077,11 @@ spec:
                           description: Whether clients that use TLS must present a certificate. With None, the default, no connection is refused because of its certificate. Optional refuses invalid certificates, and Require also refuses clients without one. Users can log in with a valid certificate in all three modes.
                           type: string
                           enum: [None, Optional, Require]
+                        otherSiteSecretName:
+                          description: A Secret with the public CAs of this cluster's primary or standby, so that a client needs only one Secret for both. The members accept client certificates from its users-ca.crt, and the Secrets of users get its ca.crt in addition to their own.
+                          type: string
+                          minLength: 1
+                          maxLength: 253
                         authoritySecretName:
                           description: A Secret with ca.crt, the CAs that sign the certificates of clients.
                           type: string
@@ -1371,6 +1385,33 @@ spec:
                       description: The highest limits that a RaftUser in another namespace gets, whatever it asks for. If unset, such a RaftUser can choose any limits.
                       type: object
                       properties: *userLimits
+                    tenants:
+                      description: What the owner decides about single tenants, which their RaftUsers cannot override.
+                      type: array
+                      maxItems: 1000
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys: [namespace, name]
+                      items:
+                        type: object
+                        required: [namespace, name]
+                        properties:
+                          namespace:
+                            description: The namespace of the tenant's RaftUser.
+                            type: string
+                            minLength: 1
+                            maxLength: 63
+                          name:
+                            description: The name of the tenant's RaftUser.
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                          maxLimits:
+                            description: The highest limits that this tenant gets. Each replaces the one in `spec.auth.maxLimits`, and also applies in the cluster's own namespace.
+                            type: object
+                            properties: *userLimits
+                          suspend:
+                            description: If true, the cluster refuses the tenant's reads and writes, and ends its watches. Its keys stay, and its leases do not expire.
+                            type: boolean
                     maxCertificateDays:
                       description: The longest certificate lifetime in days that a RaftUser of any namespace gets, whatever its `spec.authentication.certificateDays` asks for. If unset, the maximum is 90 days. Lowering it does not revoke certificates that were already issued.
                       type: integer
@@ -2112,6 +2153,13 @@ spec:
                       description: When the phase began.
                       type: string
                       format: date-time
+                    cause:
+                      description: What has happened to a CA, if that makes this rotation necessary.
+                      type: string
+                    continuesAt:
+                      description: When the rotation continues without its owner, because the members' certificate expires soon and its CA cannot renew it.
+                      type: string
+                      format: date-time
                     message:
                       description: What the rotation is waiting for, or why it has ended.
                       type: string
@@ -2129,6 +2177,9 @@ spec:
                       maxItems: 1000
                       items:
                         type: string
+                    survivorUID:
+                      description: The uid of the claim from which the last recovery began. If its member has to move to another ordinal, the claim is added to `volumes`.
+                      type: string
                     volumes:
                       description: The volumes of the abandoned clusters, which the operator does not use again. To release a volume, delete its claim, and then its pod if it has one.
                       type: array
@@ -2713,6 +2764,13 @@ spec:
                 secretName:
                   description: The Secret with the credentials.
                   type: string
+                generationSince:
+                  description: The `validFrom` with which the present generation began. It is only set if the cluster has `spec.tls.client.otherSiteSecretName`.
+                  type: string
+                  format: date-time
+                hasDerivedPassword:
+                  description: True if a release before 0.6.0 has derived the password from the admin token. Raise `spec.authentication.generation` to get a random one.
+                  type: boolean
                 rotationID:
                   description: The id of the cluster's latest rotation of credentials that has reached the Secret.
                   type: string

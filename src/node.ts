@@ -575,18 +575,25 @@ export class RaftNode {
   }
 
   /**
-   * Switches the cluster to a data format version, if all members support it.
+   * Switches the cluster to a data format version, if all members support it and the owner's limit
+   * allows it. With `passesLimit`, that limit is ignored.
    *
-   * @throws RaftError STATE_MACHINE with the members that do not support it, and the errors of
-   * `read`.
+   * @throws RaftError STATE_MACHINE with the reason why the version cannot be used, and the errors
+   * of `read`.
    */
-  async useFormat(version: number, options: RequestOptions): Promise<void> {
+  async useFormat(
+    version: number,
+    options: RequestOptions & { readonly passesLimit?: boolean },
+  ): Promise<void> {
     for (;;) {
       // Do a linearizable read to catch up with the log first, because another member may already
       // have switched the cluster to the requested format version.
       await this.read(options);
       if (this.#parts.formats.used >= version) {
         return;
+      }
+      if (options.passesLimit !== true) {
+        this.#parts.formats.checkAllowed(version);
       }
       if (this.#isBeginningFormat || !(await this.#beginFormat(version, options))) {
         await new Promise<void>((resolve) => {

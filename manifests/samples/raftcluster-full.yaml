@@ -151,6 +151,9 @@ spec:
   # If true, every pod is stopped. Volumes, members and the cluster's identity are kept.
   # suspend: true
 
+  # The highest disk format that the cluster may begin to use, so that it can still be downgraded. Default: no limit.
+  # maxFormatVersion: 17
+
   # Encryption of connections. Changes restart nothing, except that an older cluster without certificates replaces its pods once to get them.
   # tls:
   #   client:

@@ -244,6 +244,14 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "[Prepare the clients and continue the rotation](../operating/rotating-credentials.md), or start it again if it has failed.",
       ],
     },
+    RaftCaReplaced: {
+      when: "the operator has begun a rotation because a CA was deleted or changed",
+      meaning:
+        "Clients still work, but the old CA cannot renew any certificate. If it is the members' CA, the rotation continues by itself at `status.rotation.continuesAt`, and locks out the clients that have not loaded the new one.",
+      steps: [
+        "[Prepare the clients and continue the rotation](../operating/rotating-credentials.md#if-a-ca-is-lost-or-changed).",
+      ],
+    },
   },
   Backups: {
     RaftBackupFailed: {
@@ -366,7 +374,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       ],
     },
     RaftUserNotReady: {
-      when: "a `RaftUser` is not ready for any reason other than `ClusterClosed`",
+      when: "a `RaftUser` is not ready for any reason other than `ClusterClosed` and `Suspended`",
       meaning:
         "A new user may have no credentials yet. For an existing user, the operator may be unable to apply changes or to renew its certificate.",
       steps: [

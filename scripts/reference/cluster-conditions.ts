@@ -593,6 +593,23 @@ export const CLUSTER_CONDITIONS: {
       },
     },
   },
+  FormatLimited: {
+    whenTrue: "The cluster stays within the disk format of `spec.maxFormatVersion`.",
+    notes: "A cluster has this condition only if that field is set.",
+    reasons: {
+      True: { WithinFormatLimit: "nothing" },
+      False: {
+        FormatLimitPassed: [
+          "The cluster uses a newer format, because it did so before you set the field, or because a recovery, a restore or a fence needed it.",
+          "Raise or remove the field. To go back to an older release, [restore a backup](../operating/upgrading.md#downgrade-by-restoring-a-backup).",
+        ],
+        FormatLimitNotEnforced: [
+          "A member runs a release before 0.6.0, and that release supports a newer format than the limit.",
+          "Upgrade the cluster, or set the limit to the newest format of that release.",
+        ],
+      },
+    },
+  },
   CredentialsRotated: {
     whenTrue: "No [rotation of credentials](../operating/rotating-credentials.md) is unfinished.",
     notes:
@@ -609,6 +626,10 @@ export const CLUSTER_CONDITIONS: {
         WaitingForClients: [
           "The old and the new credentials both work.",
           "Prepare the clients, and then run `kubectl raft rotate --continue`.",
+        ],
+        CaReplaced: [
+          "The operator has begun a rotation because a CA's Secret was deleted, or because cert-manager uses another CA. The old CA is still trusted.",
+          "[Prepare the clients and continue the rotation](../operating/rotating-credentials.md#if-a-ca-is-lost-or-changed) before `status.rotation.continuesAt`.",
         ],
         Revoking: [
           "The members are dropping the old credentials and their connections.",
@@ -648,7 +669,10 @@ export const CLUSTER_CONDITIONS: {
           "This is a local cluster, and `spec.backup` only works on Kubernetes.",
           "Make backups with `raftctl snapshot save`.",
         ],
-        ClusterClosed: ["The cluster is a mirror's target. Its backups begin after the promotion."],
+        ClusterClosed: [
+          "The cluster is a mirror's target. Its backups begin after the promotion.",
+          "Set `spec.backup.whileStandby` to make them now.",
+        ],
       },
     },
   },

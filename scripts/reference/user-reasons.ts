@@ -21,6 +21,10 @@ export const USER_REASONS: ReasonTexts<UserVerdict["reason"]> = {
   ClusterClosed: [
     "A mirror has [closed](#closed) the cluster. The user is created, changed or deleted when it opens, but a standby already creates its Secret. This only happens with a mirror of a whole `RaftCluster`, which copies the users too, and not during a migration from etcd.",
   ],
+  Suspended: [
+    "The cluster's owner has [suspended the tenant](../using/fair-sharing.md#suspend-a-tenant). Its keys and its Secret are kept.",
+    "Ask the owner to remove `suspend` from its entry in `spec.auth.tenants`.",
+  ],
   NotAllowed: [
     "The `RaftUser` is outside the cluster's namespace, and either it is not a tenant or its namespace is not admitted. The operator also reports this if it cannot read the namespace's labels.",
     "Use `spec.access: Tenant`, and label the namespace so that `spec.auth.namespaceSelector` of the cluster selects it.",

@@ -53,6 +53,7 @@ export function decodeSettings(request: raft.v1.StatusRequest) {
     scaleCommand: checkAdvisedCommand("scale_command", request.scaleCommand) || null,
     history: bounds && { bounds, areDefault: request.historyBoundsAreDefault },
     holdPolicy: holdPolicy ? checkHoldPolicy(holdPolicy) : null,
+    formatLimit: request.formatLimit ? (request.formatLimit.version ?? 0) : null,
     tlsPolicy: checkTlsPolicy(request.tlsPolicy),
     abandonedClusterIds: checkAbandoned(request.abandonedClusters),
     checkSchedule: checkSchedule(request.checkSchedule),

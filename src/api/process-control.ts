@@ -94,6 +94,12 @@ export interface ProcessStatus {
    * start a cluster with one of these ids.
    */
   readonly givenUpClusterIds: readonly string[];
+  /** The ids of the clusters that a recovery or a restore in place has replaced by this one. */
+  readonly earlierClusterIds?: readonly string[];
+  /** The highest format version that the owner allows, or 0 if there is no limit. */
+  readonly formatLimit?: number;
+  /** The streams to other members that still use a token or certificate that is being replaced. */
+  readonly outdatedStreams?: number;
   /** True while the node keeps clients out after a restore in place. */
   readonly holdsClients?: boolean;
   /** True while the node tries its state machine on a restored volume. */

@@ -19,6 +19,7 @@ export type ServedNode = Pick<
   | "compactLog"
   | "hashState"
   | "reclaimSpace"
+  | "useFormat"
 > & {
   propose(data: Uint8Array, options: RequestOptions): Promise<ProposalResult>;
   read(options: RequestOptions): Promise<number>;
@@ -49,5 +50,6 @@ export function servedNodeOf(node: RaftNode): ServedNode {
     compactLog: () => node.compactLog(),
     hashState: (options) => node.hashState(options),
     reclaimSpace: () => node.reclaimSpace(),
+    useFormat: (version, options) => node.useFormat(version, options),
   };
 }

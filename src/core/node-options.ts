@@ -66,6 +66,8 @@ export interface RaftNodeOptions {
    * first. Default false.
    */
   readonly mayGiveUpState?: boolean;
+  /** Returns the highest format version that this node may switch its cluster to, or 0 for any. */
+  readonly formatLimit?: (() => number) | undefined;
 }
 
 /** The default options of a node. The program `raft-node` uses them too. */

@@ -254,6 +254,7 @@ export const MANAGED_USERS: {
   readonly PutUser: Method<"unary", typeof raft.v1.PutUserRequest, typeof raft.v1.PutUserResponse>;
   readonly DeleteUser: Method<"unary", typeof raft.v1.DeleteUserRequest, typeof raft.v1.DeleteUserResponse>;
   readonly DeleteTenantData: Method<"unary", typeof raft.v1.DeleteTenantDataRequest, typeof raft.v1.DeleteTenantDataResponse>;
+  readonly SuspendTenant: Method<"unary", typeof raft.v1.SuspendTenantRequest, typeof raft.v1.SuspendTenantResponse>;
   readonly ListUsers: Method<"unary", typeof raft.v1.ListUsersRequest, typeof raft.v1.ListUsersResponse>;
   readonly SetDefaultLimits: Method<"unary", typeof raft.v1.SetDefaultLimitsRequest, typeof raft.v1.SetDefaultLimitsResponse>;
 } = {
@@ -261,6 +262,7 @@ export const MANAGED_USERS: {
   PutUser: { name: "PutUser", path: "/raft.v1.ManagedUsers/PutUser", shape: "unary", request: raft.v1.PutUserRequest, response: raft.v1.PutUserResponse },
   DeleteUser: { name: "DeleteUser", path: "/raft.v1.ManagedUsers/DeleteUser", shape: "unary", request: raft.v1.DeleteUserRequest, response: raft.v1.DeleteUserResponse },
   DeleteTenantData: { name: "DeleteTenantData", path: "/raft.v1.ManagedUsers/DeleteTenantData", shape: "unary", request: raft.v1.DeleteTenantDataRequest, response: raft.v1.DeleteTenantDataResponse },
+  SuspendTenant: { name: "SuspendTenant", path: "/raft.v1.ManagedUsers/SuspendTenant", shape: "unary", request: raft.v1.SuspendTenantRequest, response: raft.v1.SuspendTenantResponse },
   ListUsers: { name: "ListUsers", path: "/raft.v1.ManagedUsers/ListUsers", shape: "unary", request: raft.v1.ListUsersRequest, response: raft.v1.ListUsersResponse },
   SetDefaultLimits: { name: "SetDefaultLimits", path: "/raft.v1.ManagedUsers/SetDefaultLimits", shape: "unary", request: raft.v1.SetDefaultLimitsRequest, response: raft.v1.SetDefaultLimitsResponse },
 };

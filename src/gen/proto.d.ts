@@ -9093,6 +9093,9 @@ export namespace raft {
             /** StatusRequest holdPolicy. */
             holdPolicy?: (raft.v1.HoldPolicy.$Properties|null);
 
+            /** StatusRequest formatLimit. */
+            formatLimit?: (raft.v1.FormatLimit.$Properties|null);
+
             /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @param message StatusRequest message or plain object to encode
@@ -9150,12 +9153,72 @@ export namespace raft {
                 /** StatusRequest holdPolicy */
                 holdPolicy?: (raft.v1.HoldPolicy.$Properties|null);
 
+                /** StatusRequest formatLimit */
+                formatLimit?: (raft.v1.FormatLimit.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StatusRequest. */
             type $Shape = raft.v1.StatusRequest.$Properties;
+        }
+
+        /**
+         * Properties of a FormatLimit.
+         * @deprecated Use raft.v1.FormatLimit.$Properties instead.
+         */
+        interface IFormatLimit extends raft.v1.FormatLimit.$Properties {
+        }
+
+        /** Represents a FormatLimit. */
+        class FormatLimit {
+
+            /**
+             * Constructs a new FormatLimit.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.FormatLimit.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FormatLimit version. */
+            version: number;
+
+            /**
+             * Encodes the specified FormatLimit message. Does not implicitly {@link raft.v1.FormatLimit.verify|verify} messages.
+             * @param message FormatLimit message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.FormatLimit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FormatLimit message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.FormatLimit & raft.v1.FormatLimit.$Shape} FormatLimit
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.FormatLimit & raft.v1.FormatLimit.$Shape;
+        }
+
+        namespace FormatLimit {
+
+            /** Properties of a FormatLimit. */
+            interface $Properties {
+
+                /** FormatLimit version */
+                version?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FormatLimit. */
+            type $Shape = raft.v1.FormatLimit.$Properties;
         }
 
         /**
@@ -9879,6 +9942,9 @@ export namespace raft {
             /** StatusResponse formatVersionKnownByAll. */
             formatVersionKnownByAll: number;
 
+            /** StatusResponse formatVersionLimit. */
+            formatVersionLimit: number;
+
             /** StatusResponse spaceShortage. */
             spaceShortage: string;
 
@@ -10040,6 +10106,9 @@ export namespace raft {
 
                 /** StatusResponse formatVersionKnownByAll */
                 formatVersionKnownByAll?: (number|null);
+
+                /** StatusResponse formatVersionLimit */
+                formatVersionLimit?: (number|null);
 
                 /** StatusResponse spaceShortage */
                 spaceShortage?: (string|null);
@@ -10626,6 +10695,9 @@ export namespace raft {
             /** CredentialsStatus distrustedConnections. */
             distrustedConnections: number;
 
+            /** CredentialsStatus outdatedStreams. */
+            outdatedStreams: number;
+
             /**
              * Encodes the specified CredentialsStatus message. Does not implicitly {@link raft.v1.CredentialsStatus.verify|verify} messages.
              * @param message CredentialsStatus message or plain object to encode
@@ -10655,6 +10727,9 @@ export namespace raft {
 
                 /** CredentialsStatus distrustedConnections */
                 distrustedConnections?: (number|null);
+
+                /** CredentialsStatus outdatedStreams */
+                outdatedStreams?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -15464,6 +15539,120 @@ export namespace raft {
         }
 
         /**
+         * Properties of a SuspendTenantRequest.
+         * @deprecated Use raft.v1.SuspendTenantRequest.$Properties instead.
+         */
+        interface ISuspendTenantRequest extends raft.v1.SuspendTenantRequest.$Properties {
+        }
+
+        /** Represents a SuspendTenantRequest. */
+        class SuspendTenantRequest {
+
+            /**
+             * Constructs a new SuspendTenantRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.SuspendTenantRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SuspendTenantRequest keyPrefix. */
+            keyPrefix: string;
+
+            /** SuspendTenantRequest isSuspended. */
+            isSuspended: boolean;
+
+            /**
+             * Encodes the specified SuspendTenantRequest message. Does not implicitly {@link raft.v1.SuspendTenantRequest.verify|verify} messages.
+             * @param message SuspendTenantRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.SuspendTenantRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SuspendTenantRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.SuspendTenantRequest & raft.v1.SuspendTenantRequest.$Shape} SuspendTenantRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SuspendTenantRequest & raft.v1.SuspendTenantRequest.$Shape;
+        }
+
+        namespace SuspendTenantRequest {
+
+            /** Properties of a SuspendTenantRequest. */
+            interface $Properties {
+
+                /** SuspendTenantRequest keyPrefix */
+                keyPrefix?: (string|null);
+
+                /** SuspendTenantRequest isSuspended */
+                isSuspended?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SuspendTenantRequest. */
+            type $Shape = raft.v1.SuspendTenantRequest.$Properties;
+        }
+
+        /**
+         * Properties of a SuspendTenantResponse.
+         * @deprecated Use raft.v1.SuspendTenantResponse.$Properties instead.
+         */
+        interface ISuspendTenantResponse extends raft.v1.SuspendTenantResponse.$Properties {
+        }
+
+        /** Represents a SuspendTenantResponse. */
+        class SuspendTenantResponse {
+
+            /**
+             * Constructs a new SuspendTenantResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.SuspendTenantResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Encodes the specified SuspendTenantResponse message. Does not implicitly {@link raft.v1.SuspendTenantResponse.verify|verify} messages.
+             * @param message SuspendTenantResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.SuspendTenantResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SuspendTenantResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.SuspendTenantResponse & raft.v1.SuspendTenantResponse.$Shape} SuspendTenantResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SuspendTenantResponse & raft.v1.SuspendTenantResponse.$Shape;
+        }
+
+        namespace SuspendTenantResponse {
+
+            /** Properties of a SuspendTenantResponse. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SuspendTenantResponse. */
+            type $Shape = raft.v1.SuspendTenantResponse.$Properties;
+        }
+
+        /**
          * Properties of a ListUsersRequest.
          * @deprecated Use raft.v1.ListUsersRequest.$Properties instead.
          */
@@ -17810,6 +17999,9 @@ export namespace raft {
             /** DescribeSpaceResponse isClusterClosed. */
             isClusterClosed: boolean;
 
+            /** DescribeSpaceResponse earlierClusterIds. */
+            earlierClusterIds: number[];
+
             /**
              * Encodes the specified DescribeSpaceResponse message. Does not implicitly {@link raft.v1.DescribeSpaceResponse.verify|verify} messages.
              * @param message DescribeSpaceResponse message or plain object to encode
@@ -17887,6 +18079,9 @@ export namespace raft {
 
                 /** DescribeSpaceResponse isClusterClosed */
                 isClusterClosed?: (boolean|null);
+
+                /** DescribeSpaceResponse earlierClusterIds */
+                earlierClusterIds?: (number[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -22098,6 +22098,7 @@ export const raft = $root.raft = (() => {
              * @property {string|null} [replacedClusterId] StatusRequest replacedClusterId
              * @property {string|null} [admittedClusterId] StatusRequest admittedClusterId
              * @property {raft.v1.HoldPolicy.$Properties|null} [holdPolicy] StatusRequest holdPolicy
+             * @property {raft.v1.FormatLimit.$Properties|null} [formatLimit] StatusRequest formatLimit
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -22219,6 +22220,14 @@ export const raft = $root.raft = (() => {
             StatusRequest.prototype.holdPolicy = null;
 
             /**
+             * StatusRequest formatLimit.
+             * @member {raft.v1.FormatLimit.$Properties|null|undefined} formatLimit
+             * @memberof raft.v1.StatusRequest
+             * @instance
+             */
+            StatusRequest.prototype.formatLimit = null;
+
+            /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusRequest
@@ -22257,6 +22266,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.admittedClusterId);
                 if (message.holdPolicy != null && $Object.hasOwnProperty.call(message, "holdPolicy"))
                     $root.raft.v1.HoldPolicy.encode(message.holdPolicy, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+                if (message.formatLimit != null && $Object.hasOwnProperty.call(message, "formatLimit"))
+                    $root.raft.v1.FormatLimit.encode(message.formatLimit, writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22384,6 +22395,12 @@ export const raft = $root.raft = (() => {
                             message.holdPolicy = $root.raft.v1.HoldPolicy.decode(reader, reader.size(), $undefined, _depth + 1, message.holdPolicy);
                             continue;
                         }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            message.formatLimit = $root.raft.v1.FormatLimit.decode(reader, reader.size(), $undefined, _depth + 1, message.formatLimit);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -22402,6 +22419,142 @@ export const raft = $root.raft = (() => {
             };
 
             return StatusRequest;
+        })();
+
+        v1.FormatLimit = (function() {
+
+            /**
+             * Properties of a FormatLimit.
+             * @typedef {Object} raft.v1.FormatLimit.$Properties
+             * @property {number|null} [version] FormatLimit version
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a FormatLimit.
+             * @memberof raft.v1
+             * @interface IFormatLimit
+             * @augments raft.v1.FormatLimit.$Properties
+             * @deprecated Use raft.v1.FormatLimit.$Properties instead.
+             */
+
+            /**
+             * Shape of a FormatLimit.
+             * @typedef {raft.v1.FormatLimit.$Properties} raft.v1.FormatLimit.$Shape
+             */
+
+            /**
+             * Constructs a new FormatLimit.
+             * @memberof raft.v1
+             * @classdesc Represents a FormatLimit.
+             * @constructor
+             * @param {raft.v1.FormatLimit.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const FormatLimit = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * FormatLimit version.
+             * @member {number} version
+             * @memberof raft.v1.FormatLimit
+             * @instance
+             */
+            FormatLimit.prototype.version = 0;
+
+            /**
+             * Encodes the specified FormatLimit message. Does not implicitly {@link raft.v1.FormatLimit.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.FormatLimit
+             * @static
+             * @param {raft.v1.FormatLimit.$Properties} message FormatLimit message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FormatLimit.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.version);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a FormatLimit message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.FormatLimit
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.FormatLimit & raft.v1.FormatLimit.$Shape} FormatLimit
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FormatLimit.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.FormatLimit();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FormatLimit;
         })();
 
         v1.HoldPolicy = (function() {
@@ -23900,6 +24053,7 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.Divergence.$Properties|null} [divergence] StatusResponse divergence
              * @property {number|null} [formatVersionUsed] StatusResponse formatVersionUsed
              * @property {number|null} [formatVersionKnownByAll] StatusResponse formatVersionKnownByAll
+             * @property {number|null} [formatVersionLimit] StatusResponse formatVersionLimit
              * @property {string|null} [spaceShortage] StatusResponse spaceShortage
              * @property {raft.v1.HistoryBounds.$Properties|null} [historyBounds] StatusResponse historyBounds
              * @property {string|null} [restartReason] StatusResponse restartReason
@@ -24169,6 +24323,14 @@ export const raft = $root.raft = (() => {
             StatusResponse.prototype.formatVersionKnownByAll = 0;
 
             /**
+             * StatusResponse formatVersionLimit.
+             * @member {number} formatVersionLimit
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.formatVersionLimit = 0;
+
+            /**
              * StatusResponse spaceShortage.
              * @member {string} spaceShortage
              * @memberof raft.v1.StatusResponse
@@ -24430,6 +24592,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.AccessStatus.encode(message.access, writer.uint32(/* id 52, wireType 2 =*/418).fork(), _depth + 1).ldelim();
                 if (message.carriedAccess != null && $Object.hasOwnProperty.call(message, "carriedAccess"))
                     $root.raft.v1.CarriedAccessStatus.encode(message.carriedAccess, writer.uint32(/* id 53, wireType 2 =*/426).fork(), _depth + 1).ldelim();
+                if (message.formatVersionLimit != null && $Object.hasOwnProperty.call(message, "formatVersionLimit") && message.formatVersionLimit !== 0)
+                    writer.uint32(/* id 54, wireType 0 =*/432).uint32(message.formatVersionLimit);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24708,6 +24872,15 @@ export const raft = $root.raft = (() => {
                                 message.formatVersionKnownByAll = value;
                             else
                                 delete message.formatVersionKnownByAll;
+                            continue;
+                        }
+                    case 54: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.formatVersionLimit = value;
+                            else
+                                delete message.formatVersionLimit;
                             continue;
                         }
                     case 28: {
@@ -26141,6 +26314,7 @@ export const raft = $root.raft = (() => {
              * @typedef {Object} raft.v1.CredentialsStatus.$Properties
              * @property {Array.<string>|null} [tokenIds] CredentialsStatus tokenIds
              * @property {number|null} [distrustedConnections] CredentialsStatus distrustedConnections
+             * @property {number|null} [outdatedStreams] CredentialsStatus outdatedStreams
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -26190,6 +26364,14 @@ export const raft = $root.raft = (() => {
             CredentialsStatus.prototype.distrustedConnections = 0;
 
             /**
+             * CredentialsStatus outdatedStreams.
+             * @member {number} outdatedStreams
+             * @memberof raft.v1.CredentialsStatus
+             * @instance
+             */
+            CredentialsStatus.prototype.outdatedStreams = 0;
+
+            /**
              * Encodes the specified CredentialsStatus message. Does not implicitly {@link raft.v1.CredentialsStatus.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.CredentialsStatus
@@ -26210,6 +26392,8 @@ export const raft = $root.raft = (() => {
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.tokenIds[i]);
                 if (message.distrustedConnections != null && $Object.hasOwnProperty.call(message, "distrustedConnections") && message.distrustedConnections !== 0)
                     writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.distrustedConnections);
+                if (message.outdatedStreams != null && $Object.hasOwnProperty.call(message, "outdatedStreams") && message.outdatedStreams !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.outdatedStreams);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -26269,6 +26453,15 @@ export const raft = $root.raft = (() => {
                                 message.distrustedConnections = value;
                             else
                                 delete message.distrustedConnections;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.outdatedStreams = value;
+                            else
+                                delete message.outdatedStreams;
                             continue;
                         }
                     }
@@ -38225,6 +38418,275 @@ export const raft = $root.raft = (() => {
             return DeleteTenantDataResponse;
         })();
 
+        v1.SuspendTenantRequest = (function() {
+
+            /**
+             * Properties of a SuspendTenantRequest.
+             * @typedef {Object} raft.v1.SuspendTenantRequest.$Properties
+             * @property {string|null} [keyPrefix] SuspendTenantRequest keyPrefix
+             * @property {boolean|null} [isSuspended] SuspendTenantRequest isSuspended
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SuspendTenantRequest.
+             * @memberof raft.v1
+             * @interface ISuspendTenantRequest
+             * @augments raft.v1.SuspendTenantRequest.$Properties
+             * @deprecated Use raft.v1.SuspendTenantRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a SuspendTenantRequest.
+             * @typedef {raft.v1.SuspendTenantRequest.$Properties} raft.v1.SuspendTenantRequest.$Shape
+             */
+
+            /**
+             * Constructs a new SuspendTenantRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a SuspendTenantRequest.
+             * @constructor
+             * @param {raft.v1.SuspendTenantRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SuspendTenantRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SuspendTenantRequest keyPrefix.
+             * @member {string} keyPrefix
+             * @memberof raft.v1.SuspendTenantRequest
+             * @instance
+             */
+            SuspendTenantRequest.prototype.keyPrefix = "";
+
+            /**
+             * SuspendTenantRequest isSuspended.
+             * @member {boolean} isSuspended
+             * @memberof raft.v1.SuspendTenantRequest
+             * @instance
+             */
+            SuspendTenantRequest.prototype.isSuspended = false;
+
+            /**
+             * Encodes the specified SuspendTenantRequest message. Does not implicitly {@link raft.v1.SuspendTenantRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.SuspendTenantRequest
+             * @static
+             * @param {raft.v1.SuspendTenantRequest.$Properties} message SuspendTenantRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SuspendTenantRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.keyPrefix != null && $Object.hasOwnProperty.call(message, "keyPrefix") && message.keyPrefix !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.keyPrefix);
+                if (message.isSuspended != null && $Object.hasOwnProperty.call(message, "isSuspended") && message.isSuspended !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isSuspended);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SuspendTenantRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.SuspendTenantRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.SuspendTenantRequest & raft.v1.SuspendTenantRequest.$Shape} SuspendTenantRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SuspendTenantRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.SuspendTenantRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.keyPrefix = value;
+                            else
+                                delete message.keyPrefix;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isSuspended = value;
+                            else
+                                delete message.isSuspended;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SuspendTenantRequest;
+        })();
+
+        v1.SuspendTenantResponse = (function() {
+
+            /**
+             * Properties of a SuspendTenantResponse.
+             * @typedef {Object} raft.v1.SuspendTenantResponse.$Properties
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SuspendTenantResponse.
+             * @memberof raft.v1
+             * @interface ISuspendTenantResponse
+             * @augments raft.v1.SuspendTenantResponse.$Properties
+             * @deprecated Use raft.v1.SuspendTenantResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a SuspendTenantResponse.
+             * @typedef {raft.v1.SuspendTenantResponse.$Properties} raft.v1.SuspendTenantResponse.$Shape
+             */
+
+            /**
+             * Constructs a new SuspendTenantResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a SuspendTenantResponse.
+             * @constructor
+             * @param {raft.v1.SuspendTenantResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SuspendTenantResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Encodes the specified SuspendTenantResponse message. Does not implicitly {@link raft.v1.SuspendTenantResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.SuspendTenantResponse
+             * @static
+             * @param {raft.v1.SuspendTenantResponse.$Properties} message SuspendTenantResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SuspendTenantResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SuspendTenantResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.SuspendTenantResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.SuspendTenantResponse & raft.v1.SuspendTenantResponse.$Shape} SuspendTenantResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SuspendTenantResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.SuspendTenantResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SuspendTenantResponse;
+        })();
+
         v1.ListUsersRequest = (function() {
 
             /**
@@ -43882,6 +44344,7 @@ export const raft = $root.raft = (() => {
              * @property {number|null} [limitBytes] DescribeSpaceResponse limitBytes
              * @property {number|null} [spareBytes] DescribeSpaceResponse spareBytes
              * @property {boolean|null} [isClusterClosed] DescribeSpaceResponse isClusterClosed
+             * @property {Array.<number>|null} [earlierClusterIds] DescribeSpaceResponse earlierClusterIds
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -43907,6 +44370,7 @@ export const raft = $root.raft = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const DescribeSpaceResponse = function (properties) {
+                this.earlierClusterIds = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -44058,6 +44522,14 @@ export const raft = $root.raft = (() => {
             DescribeSpaceResponse.prototype.isClusterClosed = false;
 
             /**
+             * DescribeSpaceResponse earlierClusterIds.
+             * @member {Array.<number>} earlierClusterIds
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.earlierClusterIds = $util.emptyArray;
+
+            /**
              * Encodes the specified DescribeSpaceResponse message. Does not implicitly {@link raft.v1.DescribeSpaceResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.DescribeSpaceResponse
@@ -44109,6 +44581,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 17, wireType 0 =*/136).int64(message.spareBytes);
                 if (message.isClusterClosed != null && $Object.hasOwnProperty.call(message, "isClusterClosed") && message.isClusterClosed !== false)
                     writer.uint32(/* id 18, wireType 0 =*/144).bool(message.isClusterClosed);
+                if (message.earlierClusterIds != null && message.earlierClusterIds.length)
+                    writer.uint32(/* id 19, wireType 2 =*/154).uint64s(message.earlierClusterIds);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -44313,6 +44787,20 @@ export const raft = $root.raft = (() => {
                                 message.isClusterClosed = value;
                             else
                                 delete message.isClusterClosed;
+                            continue;
+                        }
+                    case 19: {
+                            if (wireType === 2) {
+                                if (!(message.earlierClusterIds && message.earlierClusterIds.length))
+                                    message.earlierClusterIds = [];
+                                reader.uint64s(message.earlierClusterIds);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.earlierClusterIds && message.earlierClusterIds.length))
+                                message.earlierClusterIds = [];
+                            message.earlierClusterIds.push(reader.uint64());
                             continue;
                         }
                     }

@@ -70,6 +70,8 @@ export interface SpecFields {
   readonly replicas: number;
   /** The image of the members. If unset, status.image is used, or the operator's default for a new cluster. */
   readonly image?: string;
+  /** The highest disk format that the cluster may begin to use, so that it can still be downgraded. A request that needs a newer one is refused, but a recovery, a restore or a fence goes ahead. The condition FormatLimited reports that. A change restarts nothing. */
+  readonly maxFormatVersion?: number;
   /** When the image is pulled, as for any container. */
   readonly imagePullPolicy: "Always" | "IfNotPresent" | "Never";
   /** Secrets of the same namespace that hold registry credentials. */
@@ -505,6 +507,8 @@ export interface SpecFields {
     };
     /** The schedule of trial restores, written like the schedule of a CronJob. In a trial restore, a Job restores the newest backup to a scratch volume and checks its hash. */
     readonly trialRestore?: string;
+    /** If true, backups are also made while the cluster is the target of a mirror. A backup fails, and is retried, while the mirror's copy is incomplete. The continuous backup still begins only after the promotion. */
+    readonly whileStandby?: boolean;
     /** If true, no scheduled backups are made and the continuous backup stops. */
     readonly suspend: boolean;
   };
@@ -580,6 +584,8 @@ export interface SpecFields {
       readonly mode?: "Off" | "Allow" | "Require";
       /** Whether clients that use TLS must present a certificate. With None, the default, no connection is refused because of its certificate. Optional refuses invalid certificates, and Require also refuses clients without one. Users can log in with a valid certificate in all three modes. */
       readonly certificates?: "None" | "Optional" | "Require";
+      /** A Secret with the public CAs of this cluster's primary or standby, so that a client needs only one Secret for both. The members accept client certificates from its users-ca.crt, and the Secrets of users get its ca.crt in addition to their own. */
+      readonly otherSiteSecretName?: string;
       /** A Secret with ca.crt, the CAs that sign the certificates of clients. */
       readonly authoritySecretName?: string;
     };
@@ -797,6 +803,24 @@ export interface SpecFields {
       /** Maximum number of calls per second on each member. */
       readonly callsPerSecond?: number;
     };
+    /** What the owner decides about single tenants, which their RaftUsers cannot override. */
+    readonly tenants?: readonly {
+      /** The namespace of the tenant's RaftUser. */
+      readonly namespace: string;
+      /** The name of the tenant's RaftUser. */
+      readonly name: string;
+      /** The highest limits that this tenant gets. Each replaces the one in `spec.auth.maxLimits`, and also applies in the cluster's own namespace. */
+      readonly maxLimits?: {
+        /** Bytes that a tenant may store, including history, such as 2Gi. */
+        readonly storage?: string;
+        /** Maximum number of open watches on each member. */
+        readonly watches?: number;
+        /** Maximum number of calls per second on each member. */
+        readonly callsPerSecond?: number;
+      };
+      /** If true, the cluster refuses the tenant's reads and writes, and ends its watches. Its keys stay, and its leases do not expire. */
+      readonly suspend?: boolean;
+    }[];
     /** The longest certificate lifetime in days that a RaftUser of any namespace gets, whatever its `spec.authentication.certificateDays` asks for. If unset, the maximum is 90 days. Lowering it does not revoke certificates that were already issued. */
     readonly maxCertificateDays?: number;
     /** Once this many deleted tenants of another namespace have left their data in the cluster, that namespace gets no new tenant. Existing tenants are not affected, a RaftUser can always take over retained data, and no data is deleted. If unset, the limit is 10. */

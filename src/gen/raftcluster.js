@@ -112,6 +112,12 @@ export const RESOURCE_SCHEMA = {
       }
      ]
     },
+    "maxFormatVersion": {
+     "type": "integer",
+     "format": "int32",
+     "minimum": 1,
+     "maximum": 1000
+    },
     "imagePullPolicy": {
      "type": "string",
      "enum": [
@@ -2003,6 +2009,9 @@ export const RESOURCE_SCHEMA = {
         }
        ]
       },
+      "whileStandby": {
+       "type": "boolean"
+      },
       "suspend": {
        "type": "boolean",
        "default": false
@@ -2258,6 +2267,11 @@ export const RESOURCE_SCHEMA = {
           "Optional",
           "Require"
          ]
+        },
+        "otherSiteSecretName": {
+         "type": "string",
+         "minLength": 1,
+         "maxLength": 253
         },
         "authoritySecretName": {
          "type": "string",
@@ -2929,6 +2943,62 @@ export const RESOURCE_SCHEMA = {
          "type": "integer",
          "format": "int32",
          "minimum": 1
+        }
+       }
+      },
+      "tenants": {
+       "type": "array",
+       "maxItems": 1000,
+       "keys": [
+        "namespace",
+        "name"
+       ],
+       "items": {
+        "type": "object",
+        "required": [
+         "namespace",
+         "name"
+        ],
+        "properties": {
+         "namespace": {
+          "type": "string",
+          "minLength": 1,
+          "maxLength": 63
+         },
+         "name": {
+          "type": "string",
+          "minLength": 1,
+          "maxLength": 253
+         },
+         "maxLimits": {
+          "type": "object",
+          "properties": {
+           "storage": {
+            "type": "string",
+            "maxLength": 32,
+            "rules": [
+             {
+              "rule": "isQuantity(self) && !quantity(self).isLessThan(quantity('1Ki')) && !quantity(self).isGreaterThan(quantity('1Pi'))",
+              "message": "must be a quantity from 1Ki to 1Pi",
+              "when": "always"
+             }
+            ]
+           },
+           "watches": {
+            "type": "integer",
+            "format": "int32",
+            "minimum": 1
+           },
+           "callsPerSecond": {
+            "type": "integer",
+            "format": "int32",
+            "minimum": 1
+           }
+          }
+         },
+         "suspend": {
+          "type": "boolean"
+         }
         }
        }
       },

@@ -67,6 +67,10 @@ export interface RaftUserStatus {
   readonly keyPrefix?: string;
   /** The Secret with the credentials. */
   readonly secretName?: string;
+  /** The `validFrom` with which the present generation began. It is only set if the cluster has `spec.tls.client.otherSiteSecretName`. */
+  readonly generationSince?: string;
+  /** True if a release before 0.6.0 has derived the password from the admin token. Raise `spec.authentication.generation` to get a random one. */
+  readonly hasDerivedPassword?: boolean;
   /** The id of the cluster's latest rotation of credentials that has reached the Secret. */
   readonly rotationID?: string;
   /** When the certificate in the Secret expires. */

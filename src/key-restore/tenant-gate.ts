@@ -1,6 +1,7 @@
 import { SPACES } from "../gen/methods.ts";
 import { toKeyspaceFacts } from "../api/keyspaces/keyspace-messages.ts";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
+import { isSuspension } from "../model/keyspaces.ts";
 import { isBeingRestored, RESTORE_PLAN } from "../model/restore-gate.ts";
 import {
   type CopyContents,
@@ -52,6 +53,10 @@ export class TenantGate {
       return null;
     }
     const found = await describe(tenant.prefix);
+    if (isSuspension(found.gate)) {
+      const advice = "remove suspend from its entry in spec.auth.tenants first";
+      throw new KeyRestoreError(`${tenant.name} is suspended: ${advice}`, "refused");
+    }
     const { state } = whole.gate.state === "open" ? found.gate : whole.gate;
     if (whole.gate.state !== "open" || (state !== "open" && !isBeingRestored(found.gate))) {
       const advice =

@@ -110,7 +110,7 @@ export function createNodeParts(
     { storage, random, logger, calendarTerm },
   );
   const peers = new PeerDirectory({ nodeId }, { transport, logger, metrics });
-  const formats = new FormatAgreement({ nodeId }, { storage, transport });
+  const formats = new FormatAgreement(options, { storage, transport });
   const space = new ClusterSpace({ nodeId }, { storage, transport });
   const { proposals, reads, transfers } = requests;
   const spaceGate = new SpaceGate({ space, stateMachine, proposals, clock });

@@ -62,7 +62,10 @@ export async function checkServing(source: Source, { mark }: Owner): Promise<voi
   }
   const facts = await describeGate(control);
   if (facts !== undefined && isClosedByOthers(facts, mark)) {
-    throw new MirrorProblem("SourceClosed", `another mirror or a restore has closed ${text}`);
+    throw new MirrorProblem(
+      "SourceClosed",
+      `another mirror, a restore or a suspension has closed ${text}`,
+    );
   }
 }
 
@@ -238,7 +241,7 @@ class GateFence implements Fence {
       return "a member of the source is down or runs a release without mirrors. Upgrade the source, and start all its members";
     }
     return isClosedByOthers(facts, this.#owner.mark)
-      ? "another mirror or a restore has closed the source, so its clients may already use another copy"
+      ? "another mirror, a restore or a suspension has closed the source, so its clients may already use another copy"
       : null;
   }
 }

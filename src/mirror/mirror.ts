@@ -338,7 +338,7 @@ export class Mirror {
     const source = await this.#dependencies.connectSource(signal);
     const isOwn =
       mode === "sourceIsGone" && guardId === plan.guardId
-        ? isDeepStrictEqual(source.id, plan.source)
+        ? succeeds(source, plan)
         : (await fenceOf(source.control, plan)?.isRaised(fence)) === true;
     this.#servedMark = isOwn ? plan.mark : null;
     return isOwn;
@@ -363,14 +363,17 @@ export class Mirror {
     const show = (detail: string): Promise<void> => this.#showPromoted(promoted, detail, signal);
     try {
       const source = await connectSource(signal);
-      if (!isDeepStrictEqual(source.id, plan.source)) {
-        // A restored primary has a new id. Its clients may be writing, but it must not be fenced,
-        // because the address could as well belong to an unrelated cluster by now.
+      if (!succeeds(source, plan)) {
+        // A primary that was created again from a backup knows no earlier id. Its clients may be
+        // writing, but it must not be fenced, because it could as well be an unrelated cluster.
         board.isSourceWritten =
           promoted.mode === "sourceIsGone" && source.id.clusterId !== facts.clusterId;
         return await show("the target is open, and the source's endpoints lead to another cluster");
       }
-      using guard = new Guard({ source, target, clock }, plan, promoted);
+      // The revisions of a restored source say nothing about which of its writes are new.
+      const isReplaced = source.id.clusterId !== plan.source.clusterId;
+      const known = isReplaced ? { ...promoted, isForked: true } : promoted;
+      using guard = new Guard({ source, target, clock }, plan, known);
       while ((await target.describe()).gate.attempt === facts.gate.attempt) {
         const finding = await guard.keepFence();
         if (finding === "fencedAgain") {
@@ -394,4 +397,11 @@ export class Mirror {
 
 function isPaused({ stage }: MirrorPlan): boolean {
   return stage.kind === "mirroring" && stage.isPaused === true;
+}
+
+/** Returns true for the plan's source, even if it was recovered or restored in place since. */
+function succeeds({ id, earlierClusterIds = [] }: Source, plan: MirrorPlan): boolean {
+  return [id.clusterId, ...earlierClusterIds].some((clusterId) =>
+    isDeepStrictEqual({ ...id, clusterId }, plan.source),
+  );
 }

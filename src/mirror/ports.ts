@@ -82,6 +82,8 @@ export type SourceControl =
 
 export interface Source extends Store {
   readonly id: SourceId;
+  /** The ids of the RaftClusters that the source has replaced, by a recovery or a restore. */
+  readonly earlierClusterIds?: readonly number[] | undefined;
   /** Names the source for people, such as "etcd 3.6.6 at 10.0.0.1:2379". */
   readonly text: string;
   readonly control: SourceControl;

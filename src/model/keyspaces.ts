@@ -25,6 +25,14 @@ export function closedText(state: string): string {
   return `the key space is closed, because ${reason}`;
 }
 
+/** A suspended tenant is fenced with this plan, followed by the earlier plan. */
+export const SUSPENSION_PLAN = "suspension";
+export const SUSPENDED = "the cluster's owner has suspended this tenant";
+
+export function isSuspension({ state, plan }: Gate): boolean {
+  return state === "fenced" && plan.startsWith(SUSPENSION_PLAN);
+}
+
 export const GATE_STATES = ["open", "target", "fenced"] as const;
 
 /** Says whether the clients of a keyspace are served. */
@@ -172,6 +180,8 @@ export interface KeyspaceFacts {
   readonly space: string;
   /** The cluster's id, as in the headers of etcd's responses. */
   readonly clusterId: number;
+  /** The ids of the clusters that this one has replaced, by a recovery or a restore in place. */
+  readonly earlierClusterIds?: readonly number[];
   readonly revision: number;
   readonly gate: Gate;
   readonly progress: CopyProgress;

@@ -52,6 +52,7 @@ import {
   progressOfWatched,
   WATCHED_USERS,
 } from "./kubernetes-host/watched-users.ts";
+import { valueAt } from "../utils/json.ts";
 
 export interface OperatorProcessOptions {
   /** The namespaces to watch. An empty list means all namespaces. */
@@ -237,10 +238,12 @@ export class OperatorProcess {
         reconciler: this.#ending.spare(this.#reconciler),
         onChange: (key, { hidden, primary }, object) => {
           this.#reconciler.noticeChange(key, { isHidden: hidden === true });
-          if (
-            primary &&
-            (closureVersion(object) ?? rotationVersion(object) ?? restoreVersion(object)) !== null
-          ) {
+          const version =
+            closureVersion(object) ??
+            rotationVersion(object) ??
+            restoreVersion(object) ??
+            valueAt(object, "spec", "auth", "tenants");
+          if (primary && (version ?? null) !== null) {
             this.#lookAtDependents(key);
           }
         },

@@ -52,6 +52,8 @@ export interface AssignedNodeDependencies extends MachineDependencies {
   readonly abandoned: () => void;
   /** Returns true if members accept this `authorization` header. */
   readonly accepts?: (authorization: string) => boolean;
+  /** Returns the highest format version that the owner allows, or 0 for any. */
+  readonly formatLimit?: () => number;
   readonly crashPoint: (name: string) => void;
   /** Called when the cluster membership that this node has applied may have changed. */
   readonly peersChanged: () => void;
@@ -116,6 +118,7 @@ export class AssignedNode {
           Math.floor((storage.space?.().volumeBytes ?? Infinity) * LOG_VOLUME_SHARE),
         ),
         mayGiveUpState: true,
+        formatLimit: dependencies.formatLimit,
       },
       {
         storage,

@@ -13,7 +13,6 @@ import type { OutgoingSecurity } from "../tls/secure-socket.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { NodeMetrics } from "../core/node-metrics.ts";
 import { sendsClientsAway } from "../core/serving-watch.ts";
-import { HistorySetting } from "./chores/history-setting.ts";
 import { applySettings, type MemberSettings } from "../api/member-settings.ts";
 import { AnonymousCalls, authStatusOf } from "../api/auth/auth-status.ts";
 import type {
@@ -66,6 +65,7 @@ import { type RecoverableStorage, recoverStorage } from "./identity/recover-stor
 import { ABANDONED, checkGivingUp, whyNotRecovered } from "./identity/recovery-refusal.ts";
 import { quotaBytesOf, spaceShortageOf, spareBytesOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
+import { OwnerSettings } from "./owner-settings.ts";
 
 const RECOVERY_POLL_MS = 5;
 
@@ -111,8 +111,7 @@ export class NodeProcess implements ProcessControl {
   /** Settles when the most recent opening or closing of the client port is complete. */
   #admission: Promise<void> = Promise.resolve();
   readonly #anonymousCalls = new AnonymousCalls();
-  #scaleCommand: string | null = null;
-  readonly #history: HistorySetting;
+  readonly #settings: OwnerSettings;
   readonly #bar: ClientBar;
   readonly #restored: RestoredStart;
   /**
@@ -126,8 +125,7 @@ export class NodeProcess implements ProcessControl {
     this.#bar = new ClientBar(options.dataDir);
     this.#restored = new RestoredStart(options, dependencies);
     const hasTenants = (): boolean => (this.#kv()?.auth.state.tenants.size ?? 0) > 0;
-    const history = { ...dependencies, hasTenants, maxLagSeconds: options.readerLagSecondsMax };
-    this.#history = new HistorySetting(options.history, history);
+    this.#settings = new OwnerSettings(options, { ...dependencies, hasTenants });
     this.#dependencies = dependencies;
     this.#storage = dependencies.storage;
     this.#outcome = new Promise((resolve) => {
@@ -241,14 +239,17 @@ export class NodeProcess implements ProcessControl {
       quotaBytes: quotaBytesOf(this.#storage),
       spareBytes: spareBytesOf(this.#storage),
       divergence: this.#divergence(),
-      scaleCommand: this.#scaleCommand,
-      historyBounds: this.#history.bounds,
+      scaleCommand: this.#settings.scaleCommand,
+      historyBounds: this.#settings.history.bounds,
       restartReason: this.#restartReason(),
       tls: this.#tls.status(),
       lastTerm: lastTermOf(this.#storage),
       revision: this.#kv()?.revision() ?? null,
       auth: authStatusOf(this.#kv()?.auth.state, this.#anonymousCalls),
       givenUpClusterIds: this.#dependencies.abandoned.givenUp,
+      earlierClusterIds: this.#dependencies.abandoned.earlier,
+      formatLimit: this.#settings.formatLimit.version,
+      outdatedStreams: this.#assigned?.transport.outdatedStreams ?? 0,
       holdsClients: this.#bar.isBarred && this.#restored.isFit,
       isCheckingRestore: this.#restored.isChecking,
       restoreRefusal: this.#restored.refusal,
@@ -290,13 +291,7 @@ export class NodeProcess implements ProcessControl {
     await applySettings(settings, {
       claimBytes: (bytes) => this.#storage.claimVolume?.(bytes),
       peerPlaces: (places) => this.#assigned?.transport.setPeerPlaces(places),
-      scaleCommand: (command) => {
-        this.#scaleCommand = command;
-      },
-      history: ({ bounds, areDefault }) => this.#history.set(bounds, { areDefault }),
-      holdPolicy: (policy) => {
-        this.#history.holdPolicy = policy;
-      },
+      ...this.#settings.effects,
       tlsPolicy: (policy) => this.#tls.setPolicy(policy),
       abandonedClusterIds: (clusterIds) => abandoned.set(clusterIds),
       checkSchedule: (schedule) => this.#integrity.setSchedule(schedule),
@@ -613,8 +608,9 @@ export class NodeProcess implements ProcessControl {
         transportMetrics: this.#transportMetrics,
         ...this.#machineMetrics,
         introduction: () => this.#introduction(),
-        historyBounds: () => this.#history.bounds,
-        holdPolicy: () => this.#history.holdPolicy,
+        historyBounds: () => this.#settings.history.bounds,
+        holdPolicy: () => this.#settings.history.holdPolicy,
+        formatLimit: () => this.#settings.formatLimit.version,
         isAbandoned: (id) => this.#dependencies.abandoned.isReplaced(id),
         abandoned: () => this.#noteReplaced(clusterId),
         authorization: () => adminToken.authorization(),

@@ -362,6 +362,13 @@ export function declareOptions(option: DeclareOption) {
       help: "how long all members must support a new format before the cluster switches to it by itself, which prevents a downgrade; a request that needs a new format can prevent a downgrade sooner",
       parse: integer({ min: 0, max: HISTORY_AGE_SECONDS_MAX, unit: 1000 }),
     }),
+    maxFormatVersion: option({
+      name: "max-format-version",
+      placeholder: "VERSION",
+      default: "0",
+      help: "the highest format that the cluster may begin to use, so that it can still be downgraded; a request that needs a newer one is refused; 0 means no limit",
+      parse: integer({ min: 1, max: 1000, orZero: true }),
+    }),
     checks: {
       intervalSeconds: option({
         name: "check-interval-seconds",

@@ -5,7 +5,13 @@ import type { Clock } from "../utils/clock.ts";
 import { fileVersion } from "../utils/file-version.ts";
 import type { Logger } from "../utils/logger.ts";
 import { errorCode, errorText } from "../utils/thrown.ts";
-import { CertificateError, named, requireCertificates, requireKey } from "./pem.ts";
+import {
+  CertificateError,
+  joinCertificates,
+  named,
+  requireCertificates,
+  requireKey,
+} from "./pem.ts";
 import { pemText } from "./pem-text.ts";
 import { createTrustingContext } from "./trusting-context.ts";
 
@@ -17,6 +23,8 @@ export const CERTIFICATE_FILE = "tls.crt";
 export const KEY_FILE = "tls.key";
 export const TRUSTED_FILE = "ca.crt";
 export const CLIENT_AUTHORITIES_FILE = "client-ca.crt";
+/** Nodes never read this file, so the other site's members cannot pass as their own. */
+export const OTHER_SITE_FILE = "other-site-ca.crt";
 const FILES = [CERTIFICATE_FILE, KEY_FILE, TRUSTED_FILE, CLIENT_AUTHORITIES_FILE] as const;
 
 /**
@@ -33,6 +41,8 @@ export interface CertificateTexts {
   readonly trusted: string;
   /** The CAs that sign clients' certificates, or null if there are none. */
   readonly clientAuthorities: string | null;
+  /** The CAs of the members of a primary or standby, which only clients trust. */
+  readonly otherSite?: string | undefined;
 }
 
 export interface Credentials extends CertificateTexts {
@@ -159,18 +169,27 @@ export function textsOf(files: Readonly<Record<string, string | undefined>>): Ce
     key: files[KEY_FILE] ?? "",
     trusted: files[TRUSTED_FILE] ?? "",
     clientAuthorities: files[CLIENT_AUTHORITIES_FILE] ?? null,
+    ...(files[OTHER_SITE_FILE] === undefined ? {} : { otherSite: files[OTHER_SITE_FILE] }),
   };
 }
 
 /** Converts a certificate, its key and its CAs to a map of file contents, by file name. */
 export function filesOf(texts: CertificateTexts): Readonly<Record<string, string>> {
-  const { certificate, key, trusted, clientAuthorities } = texts;
+  const { certificate, key, trusted, clientAuthorities, otherSite } = texts;
   return {
     [CERTIFICATE_FILE]: certificate,
     [KEY_FILE]: key,
     [TRUSTED_FILE]: trusted,
     ...(clientAuthorities === null ? {} : { [CLIENT_AUTHORITIES_FILE]: clientAuthorities }),
+    ...(otherSite === undefined ? {} : { [OTHER_SITE_FILE]: otherSite }),
   };
+}
+
+/** Returns the CAs with which clients verify the members of both sites. */
+export function trustedAtBothSites(texts: Pick<CertificateTexts, "trusted" | "otherSite">): string {
+  return texts.otherSite === undefined
+    ? texts.trusted
+    : joinCertificates(texts.trusted, texts.otherSite);
 }
 
 /** Parses a certificate, its key and its CAs. Returns null if they are damaged or do not match. */

@@ -289,6 +289,10 @@ export class GrpcTransport implements Transport {
     this.#links.get(nodeId)?.redial();
   }
 
+  get outdatedStreams(): number {
+    return [...this.#links.values()].filter((link) => link.isOutdated).length;
+  }
+
   formatVersionOf(nodeId: NodeId): number | null {
     return this.#messageStreams.find(nodeId)?.formatVersion ?? null;
   }

@@ -184,6 +184,14 @@ export class PeerLink {
     this.#open();
   }
 
+  /** True until a stream that began with credentials that are being replaced has ended. */
+  get isOutdated(): boolean {
+    const state = this.#state;
+    return (
+      (state.name === "open" || state.name === "opening") && state.call.isOutdated?.() === true
+    );
+  }
+
   get peer(): PeerAddress {
     return this.#options.peer;
   }

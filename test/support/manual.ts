@@ -37,6 +37,7 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   "delete raftmirror move": "the same",
   "raftctl mirror --from": "runs until Ctrl-C; `npm run mirror` runs both commands",
   "generic east": "needs two Kubernetes clusters; a scenario does this within one",
+  "trust east west": "the same",
   "--context west --dry-run": "the same",
   "delete raftmirror from-east": "the same",
   "--source-is-gone": "needs a lost primary; `npm run mirror` has one",

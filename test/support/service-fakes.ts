@@ -188,6 +188,7 @@ export const FAKE_STATUS: NodeStatus = {
   formats: {
     used: 1,
     knownByAll: 1,
+    usable: 1,
     known: new Map([
       [7, 2],
       [8, null],

@@ -196,6 +196,14 @@ export class UserManager {
     await this.#client.call("raft.v1.ManagedUsers/DeleteUser", codecs, { name });
   }
 
+  async suspend(keyPrefix: string, isSuspended: boolean): Promise<void> {
+    const codecs = [v1.SuspendTenantRequest, v1.SuspendTenantResponse] as const;
+    await this.#client.call("raft.v1.ManagedUsers/SuspendTenant", codecs, {
+      keyPrefix,
+      isSuspended,
+    });
+  }
+
   async deleteData(keyPrefix: string): Promise<void> {
     const codecs = [v1.DeleteTenantDataRequest, v1.DeleteTenantDataResponse] as const;
     await this.#client.call("raft.v1.ManagedUsers/DeleteTenantData", codecs, { keyPrefix });

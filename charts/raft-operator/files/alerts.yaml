@@ -147,8 +147,9 @@ groups:
           summary: History was compacted early to free space
           description: >-
             A volume of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} was getting
-            full, so the cluster has compacted all but five minutes of its history. Raise
-            spec.storage.size, or keep less history with spec.compaction.
+            full, so the cluster has compacted all but five minutes of its history. `kubectl raft
+            status {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}` shows the free space.
+            Raise spec.storage.size, or keep less history with spec.compaction.
           runbook_url: docs/reference/alerts.md#rafthistorycompactedearly
       - alert: RaftMemberDiverged
         expr: raft_alarm{alarm="CORRUPT"} == 1
@@ -251,6 +252,18 @@ groups:
             credentials. `kubectl raft rotate --cluster {{ $labels.raftcluster }} --namespace
             {{ $labels.namespace }}` says what the rotation is waiting for, or why it has failed.
           runbook_url: docs/reference/alerts.md#raftrotationunfinished
+      - alert: RaftCaReplaced
+        expr: max by (namespace, raftcluster) (raft_operator_cluster_condition{condition="CredentialsRotated", status="False", reason="CaReplaced"}) == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: A CA was lost or changed, and its clients must be prepared
+          description: >-
+            The operator has begun a rotation for RaftCluster {{ $labels.namespace }}/{{
+            $labels.raftcluster }}. `kubectl raft rotate --cluster {{ $labels.raftcluster }}
+            --namespace {{ $labels.namespace }}` says what the clients need.
+          runbook_url: docs/reference/alerts.md#raftcareplaced
       - alert: RaftBackupFailed
         expr: |
           max by (namespace, raftcluster) (raft_operator_backup_last_failure_timestamp_seconds)

@@ -6,6 +6,8 @@ import {
   CLOSED_KEYSPACE_HEADER,
   closedText,
   type Gate,
+  isSuspension,
+  SUSPENDED,
   WHOLE_KEYSPACE,
 } from "../../model/keyspaces.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
@@ -72,9 +74,14 @@ export function whyNotEnter(call: KeyspaceCall, auth: AuthState, kind: CallKind)
   const gate =
     kind === "stream" && whole.state === "target"
       ? whole
-      : gatesOf(call, auth).find((one) => !passes(call, one));
+      : gatesOf(call, auth).find((one) => !passes(call, one, auth));
   if (gate === undefined) {
     return null;
+  }
+  if (isSuspension(gate)) {
+    // No other endpoint serves this tenant, so its calls get an error that is not retried.
+    const code = kind === "unary" ? RPC_CODE.FAILED_PRECONDITION : RPC_CODE.UNAVAILABLE;
+    return new RpcError(code, `etcdserver: ${SUSPENDED}`);
   }
   const trailers = { [CLOSED_KEYSPACE_HEADER]: gate.state };
   return kind === "unary"
@@ -97,9 +104,14 @@ export function checkOpen(call: KeyspaceCall, auth: AuthState, kind: "unary" | "
   }
 }
 
-function passes(call: KeyspaceCall, { state }: Gate): boolean {
+function passes(call: KeyspaceCall, gate: Gate, auth: AuthState): boolean {
+  const { state } = gate;
   if (state === "open") {
     return true;
+  }
+  if (isSuspension(gate)) {
+    // Root can still act as the tenant to save its keys. The tenant's own login never passes.
+    return call.caller?.kind !== "user" || auth.tenantOf(call.caller.name) === null;
   }
   const accepted = call.header?.(CLOSED_KEYSPACE_HEADER) ?? null;
   if (state === "target") {

@@ -87,8 +87,9 @@ export function toCopyRequest(copy: CopyToKeyspace): raft.v1.CopyToSpaceRequest.
 }
 
 export function toDescription(facts: KeyspaceFacts): raft.v1.DescribeSpaceResponse.$Shape {
-  const { gate, progress, spareBytes, ...others } = facts;
-  return { ...others, ...gate, ...progress, spareBytes: spareBytes ?? -1 };
+  const { gate, progress, spareBytes, earlierClusterIds = [], ...others } = facts;
+  const changed = { spareBytes: spareBytes ?? -1, earlierClusterIds: [...earlierClusterIds] };
+  return { ...others, ...gate, ...progress, ...changed };
 }
 
 export function toKeyspaceFacts(response: raft.v1.DescribeSpaceResponse): KeyspaceFacts {
@@ -97,6 +98,7 @@ export function toKeyspaceFacts(response: raft.v1.DescribeSpaceResponse): Keyspa
   return {
     space: response.space,
     clusterId: response.clusterId,
+    earlierClusterIds: response.earlierClusterIds,
     revision: response.revision,
     gate: { state, attempt, closedAt, historyFrom, copiesUsers, plan },
     progress: { step, isShifted, note },

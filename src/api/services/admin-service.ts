@@ -170,6 +170,7 @@ function toStatusResponse(
     version: options.version,
     formatVersionMin: options.formatVersions.min,
     formatVersionMax: options.formatVersions.max,
+    formatVersionLimit: status.formatLimit ?? 0,
     ready: readiness.ready,
     notReadyReason: readiness.ready ? "" : readiness.reason,
     diskBytes: status.diskBytes,
@@ -202,9 +203,9 @@ function toStatusResponse(
 
 function toCredentialsStatus(
   { current, others }: TokenSet,
-  { tls: { distrustedConnections } }: ProcessStatus,
+  { tls: { distrustedConnections }, outdatedStreams = 0 }: ProcessStatus,
 ): raft.v1.CredentialsStatus.$Shape {
-  return { tokenIds: [current, ...others].map(tokenId), distrustedConnections };
+  return { tokenIds: [current, ...others].map(tokenId), distrustedConnections, outdatedStreams };
 }
 
 function toNodeFields(node: NodeStatus): raft.v1.StatusResponse.$Shape {

@@ -14,6 +14,7 @@ import { proposeCommand } from "../propose-command.ts";
 import { etcdClusterId, ResponseHeaders } from "../response-header.ts";
 import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
 import { toClose, toCopy, toDescription, toOpen } from "../keyspaces/keyspace-messages.ts";
+import { prepareFence } from "../keyspaces/prepare-fence.ts";
 import { toEtcdStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
@@ -34,6 +35,9 @@ function createKeyspacesService(environment: ServiceEnvironment): RpcService {
       if (lease.ttl > 0) {
         checkLeaseGrant(lease, running);
       }
+    }
+    if (command.type === "closeSpace" && command.state === "fenced") {
+      await prepareFence(running.node, context);
     }
     try {
       return (await proposeCommand(command, context, { node: running.node, headers })).result;
@@ -74,6 +78,7 @@ async function describe(
   }
   const user = userOfTenant(auth.users, keyspace);
   const { clusterId, formats } = node.status();
+  const { spareBytes, earlierClusterIds = [] } = environment.control.status();
   return {
     // The gate in memory may be ahead of the stored progress, so both are read from one view.
     ...machine.readRows(({ past, revision }) => {
@@ -86,11 +91,12 @@ async function describe(
     }),
     space: keyspace,
     clusterId: etcdClusterId(clusterId),
+    earlierClusterIds: earlierClusterIds.filter((id) => id !== clusterId).map(etcdClusterId),
     isClusterClosed: auth.gateOf(WHOLE_KEYSPACE).state !== "open",
     isSupported: Math.max(formats.used, formats.knownByAll) >= FORMAT_VERSION_KEYSPACES,
     authMode: auth.mode,
     requestBytesMax: environment.requestBytesMax,
     limitBytes: user === null ? 0 : auth.limitsOf(user).storageBytes,
-    spareBytes: environment.control.status().spareBytes,
+    spareBytes,
   };
 }

@@ -17,7 +17,9 @@ import type { KvCommand } from "../../state-machine/kv/commands/operations.ts";
 import { prefixBounds, toKeyBounds } from "../../state-machine/kv/rows/key-bounds.ts";
 import { assert } from "../../utils/assert.ts";
 import { CLUSTER } from "../../model/caller.ts";
+import { isSuspension, SUSPENSION_PLAN } from "../../model/keyspaces.ts";
 import { Passwords } from "../auth/passwords.ts";
+import { prepareFence } from "../keyspaces/prepare-fence.ts";
 import { proposeLargeDeletion } from "../kv/large-deletions.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { type ProposedCommand, proposeCommand } from "../propose-command.ts";
@@ -75,6 +77,10 @@ export function createManagedUsersService(dependencies: ManagedUsersDependencies
             }),
       ),
       unaryMethod(
+        MANAGED_USERS.SuspendTenant,
+        async (request, context) => await service.suspend(request, context),
+      ),
+      unaryMethod(
         MANAGED_USERS.ListUsers,
         async ({ name }, context) => await service.list(name, context),
       ),
@@ -127,6 +133,34 @@ class ManagedUsersService {
     const state = await this.#read(context);
     if (accepted(state.after(change)) !== state) {
       await this.#propose({ type: "auth", change }, context);
+    }
+    return {};
+  }
+
+  async suspend(request: raft.v1.SuspendTenantRequest, context: RpcContext): Promise<object> {
+    const space = checkPrefix(request.keyPrefix, "key_prefix");
+    const gate = (await this.#read(context)).gateOf(space);
+    const { attempt, state, plan } = gate;
+    if (request.isSuspended === isSuspension(gate)) {
+      return {};
+    }
+    if (!request.isSuspended) {
+      const before = plan.slice(SUSPENSION_PLAN.length);
+      const unchanged = { step: 0, revision: 0, hidesHistory: false, plan: before };
+      await this.#propose({ type: "openSpace", space, attempt, ...unchanged }, context);
+    } else if (state === "open") {
+      await prepareFence(runningKv(this.#dependencies.access).node, context);
+      const closing = {
+        state: "fenced",
+        copiesUsers: false,
+        plan: SUSPENSION_PLAN + plan,
+      } as const;
+      await this.#propose({ type: "closeSpace", space, attempt, ...closing }, context);
+    } else {
+      throw new RpcError(
+        RPC_CODE.FAILED_PRECONDITION,
+        "a mirror or a restore has closed the tenant",
+      );
     }
     return {};
   }
@@ -194,7 +228,8 @@ class ManagedUsersService {
         const bytes = machine.storedBytes(keyPrefix);
         const userName = userOf.get(keyPrefix) ?? "";
         const gate = state.gateOf(keyPrefix);
-        const closed = gate.state === "open" ? {} : { closedAs: gate.state };
+        const closedAs = isSuspension(gate) ? "suspended" : gate.state;
+        const closed = gate.state === "open" ? {} : { closedAs };
         return {
           keyPrefix,
           userName,

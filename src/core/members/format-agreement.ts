@@ -11,6 +11,7 @@ import type { Storage } from "../../storage/types.ts";
 import type { Transport } from "../../transport/types.ts";
 import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
 import { RaftError } from "../errors.ts";
+import type { RaftNodeOptions } from "../node-options.ts";
 import { memberIds } from "./member-book.ts";
 import { decodeFormatContext, encodeFormatContext, MemberContextError } from "./member-context.ts";
 
@@ -36,6 +37,8 @@ export interface FormatStatus {
   readonly used: number;
   /** The highest data format version that all members support, including learners. */
   readonly knownByAll: number;
+  /** The highest version that may be used now, which the owner's limit can make lower. */
+  readonly usable: number;
   /**
    * The newest data format version that each member supports; null if the member is not connected.
    */
@@ -57,10 +60,15 @@ export interface FormatAgreementDependencies {
  */
 export class FormatAgreement {
   readonly #nodeId: NodeId;
+  readonly #limit: () => number;
   readonly #dependencies: FormatAgreementDependencies;
 
-  constructor(options: { readonly nodeId: NodeId }, dependencies: FormatAgreementDependencies) {
+  constructor(
+    options: Pick<RaftNodeOptions, "nodeId" | "formatLimit">,
+    dependencies: FormatAgreementDependencies,
+  ) {
     this.#nodeId = options.nodeId;
+    this.#limit = () => options.formatLimit?.() || Infinity;
     this.#dependencies = dependencies;
   }
 
@@ -80,9 +88,23 @@ export class FormatAgreement {
     return Math.max(this.used, Math.min(FORMAT_VERSIONS.max, ...known));
   }
 
+  get usable(): number {
+    return Math.max(this.used, Math.min(this.knownByAll, this.#limit()));
+  }
+
+  /** @throws RaftError if the cluster's owner does not allow this version. */
+  checkAllowed(version: number): void {
+    if (version > this.#limit()) {
+      throw new RaftError(
+        `this needs format version ${version}, but the cluster's owner allows at most ${this.#limit()}, so that it can be downgraded: raise spec.maxFormatVersion or --max-format-version`,
+        { code: "STATE_MACHINE", rejection: "FAILED_PRECONDITION" },
+      );
+    }
+  }
+
   status(): FormatStatus {
     const known = new Map(this.#members().map((nodeId) => [nodeId, this.knownBy(nodeId)]));
-    return { used: this.used, knownByAll: this.knownByAll, known };
+    return { used: this.used, knownByAll: this.knownByAll, usable: this.usable, known };
   }
 
   /** Returns the newest format version that a member supports, or null if it is not connected. */

@@ -29,7 +29,7 @@ export interface SnapshotSpaceDependencies {
   readonly storage: Pick<Storage, "space" | "giveUpState" | "isStateMissing">;
   readonly core: { giveUpState(): StepResult };
   /** Provides the newest data format version that all members support. */
-  readonly formats: { readonly knownByAll: number };
+  readonly formats: { readonly usable: number };
   /** Runs a task in the run loop, at a moment when nothing else is being written. */
   readonly loopTasks: (task: () => Promise<void>) => Promise<void>;
   readonly crashPoint: CrashPointHook<NodeCrashPoint>;
@@ -91,7 +91,7 @@ export class SnapshotSpace {
       this.#mayGiveUpState &&
       storage.giveUpState !== undefined &&
       storage.isStateMissing?.() === false &&
-      formats.knownByAll >= FORMAT_VERSION_MISSING_STATE
+      formats.usable >= FORMAT_VERSION_MISSING_STATE
     );
   }
 
@@ -126,7 +126,7 @@ export class SnapshotSpace {
     if (storage.isStateMissing?.() === true) {
       return "wait until the space of the old state is free, or enlarge the volume";
     }
-    return this.#mayGiveUpState && formats.knownByAll < FORMAT_VERSION_MISSING_STATE
+    return this.#mayGiveUpState && formats.usable < FORMAT_VERSION_MISSING_STATE
       ? `enlarge the volume, or start all members and upgrade them to format version ${FORMAT_VERSION_MISSING_STATE}: then this one can give up its outdated state first`
       : "enlarge the volume";
   }

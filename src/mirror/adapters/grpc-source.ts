@@ -26,7 +26,7 @@ const LEASE_CALLS_AT_ONCE = { etcd: 256, tenant: 32 };
 const LEASE_ROWS_AT_ONCE = 5000;
 
 /** What a mirror can do with a server, given its software and the mirror's permissions. */
-interface Server extends Pick<Source, "control" | "hasUsers" | "authMode"> {
+interface Server extends Pick<Source, "control" | "hasUsers" | "authMode" | "earlierClusterIds"> {
   readonly isEtcd: boolean;
   readonly space: string;
 }
@@ -52,6 +52,7 @@ export async function connectSource(link: MemberLink, prefix: string): Promise<S
   const hasUsers = server.hasUsers && prefix === "";
   return {
     id: { clusterId: header?.clusterId ?? 0, space: server.space, prefix },
+    earlierClusterIds: server.earlierClusterIds,
     text,
     control: isBehindProxy ? unfenced(BEHIND_PROXY) : control,
     etcd,
@@ -76,9 +77,10 @@ async function examine(store: GrpcStore, version: string): Promise<Server> {
   const { UNIMPLEMENTED, PERMISSION_DENIED } = RPC_CODE;
   const facts = await unless([UNIMPLEMENTED, PERMISSION_DENIED], store.describe());
   if (facts !== null) {
-    const { space, authMode } = facts;
+    const { space, authMode, earlierClusterIds } = facts;
     const control = { kind: "gate", keyspace: store } as const;
-    return { isEtcd: false, space, authMode, control, hasUsers: space === WHOLE_KEYSPACE };
+    const hasUsers = space === WHOLE_KEYSPACE;
+    return { isEtcd: false, space, authMode, control, hasUsers, earlierClusterIds };
   }
   const plain = {
     isEtcd: false,

@@ -13,6 +13,7 @@ import {
 } from "./destination-pod.ts";
 import { folderOf, type RaftBackup } from "./raft-backup.ts";
 import type { JobSpec, PodSpec } from "../kube-runtime/kube-types.ts";
+import { closedAs } from "../crd/closed-cluster.ts";
 
 /** A finished backup Job is kept for a day, so that its logs can be read. */
 const JOB_KEPT_SECONDS = 86_400;
@@ -107,6 +108,7 @@ function podSpec(
       `--timeout=${ANSWER_MAX_SECONDS}`,
       ...(keep === undefined ? [] : [`--keep=${keep}`]),
       ...(keepDays === undefined ? [] : [`--keep-days=${keepDays}`]),
+      ...(closedAs(cluster) === "target" ? ["--standby"] : []),
       ...serverSideEncryptionOptions(destination),
     ],
     encryption,

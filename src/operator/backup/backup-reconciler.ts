@@ -14,7 +14,7 @@ import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { JOBS, RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
-import { BACKUPS_WAIT, closedAs } from "../crd/closed-cluster.ts";
+import { BACKUPS_WAIT, backupsWait } from "../crd/closed-cluster.ts";
 import { buildBackupJob } from "./backup-job.ts";
 import { isStuck, messageOf, pendingStatus, statusOf, type StuckReason } from "./backup-status.ts";
 import {
@@ -281,7 +281,7 @@ export class BackupReconciler implements Reconciler {
       return this.#statusWithoutJob(backup, { reason: "NoCluster", message });
     }
     // A standby stays closed for months, so this wait has no timeout.
-    if (closedAs(ready.cluster) === "target") {
+    if (backupsWait(ready.cluster)) {
       return pendingStatus(
         backup,
         { reason: "ClusterClosed", message: BACKUPS_WAIT },

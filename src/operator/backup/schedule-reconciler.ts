@@ -10,7 +10,7 @@ import { RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 import { apiVersionOf } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { hasCustomMachine } from "../crd/custom-machine.ts";
-import { closedAs } from "../crd/closed-cluster.ts";
+import { backupsWait, closedAs } from "../crd/closed-cluster.ts";
 import { RECORD_ANNOTATION } from "../crd/record.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { hasUnknownResult, type OwnSchedules } from "./copied-backups.ts";
@@ -85,12 +85,13 @@ export class ScheduleReconciler implements Reconciler {
       backups,
       others,
       isSuspended: isSuspended(cluster.spec),
-      isMirrorTarget: closedAs(cluster) === "target",
+      isMirrorTarget: backupsWait(cluster),
       nowMs,
     });
     if (due !== null && !all.some(({ metadata }) => metadata.name === `${key.name}-${due}`)) {
       // Without a pod for the continuous backup, nothing else would delete the old snapshots.
-      const days = hasCustomMachine(cluster) ? schedule.continuous?.days : undefined;
+      const hasNoPod = hasCustomMachine(cluster) || closedAs(cluster) === "target";
+      const days = hasNoPod ? schedule.continuous?.days : undefined;
       const kept = days === undefined ? schedule : { ...schedule, keepDays: days };
       await this.#create(key, { schedule: kept, due }, signal);
     }

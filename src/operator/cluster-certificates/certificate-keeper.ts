@@ -11,7 +11,9 @@ import {
   planCertificates,
 } from "./plan-certificates.ts";
 import { expiryWarning, isCaRenewalDue, isRenewalDue } from "./validity.ts";
-import { keepUsersCa, type UserCertificateState } from "./user-certificates.ts";
+import { type CaChange, heldChain, heldUntilMs } from "./ca-change.ts";
+import { readClientTrust } from "./client-authorities.ts";
+import type { UserCertificateState } from "./user-certificates.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { CertificateStore, StoredCertificates } from "./certificate-store.ts";
 import { podHost } from "../crd/names.ts";
@@ -32,6 +34,9 @@ export interface CertificateState {
    * members' certificates could not be checked.
    */
   readonly users?: UserCertificateState;
+  readonly caChange?: CaChange;
+  /** The CAs with which cert-manager has delivered its latest certificate, in PEM. */
+  readonly issuerCa?: string;
 }
 
 /**
@@ -55,6 +60,8 @@ export interface MemberCertificates {
    */
   readonly needsRoot: string | null;
   readonly reports: readonly MemberReport[];
+  /** True if no member runs a release without rotations. */
+  readonly canRotate?: boolean;
 }
 
 interface KeptCluster {
@@ -85,46 +92,94 @@ export async function keepCertificates(
   const { store, nowMs } = dependencies;
   const { cluster, members } = request;
   const stored = await store.read(cluster, signal);
-  const keep = (news: Partial<CertificateState>): Kept => ({
-    state: { ...stateOf(stored, nowMs), ...news },
+  const held = heldChain(cluster, { stored, canRotate: members.canRotate === true, nowMs });
+  const facts = { ...dependencies, stored, held };
+  const refuse = (problem: string): Kept => ({
+    state: { ...stateOf(stored, nowMs), problem },
     files: stored,
   });
-  const write = async (files: StoredCertificates, waitingFor: string | null): Promise<Kept> => {
-    await store.write(cluster, files, signal);
-    return { state: { ...stateOf(files, nowMs), waitingFor }, files };
-  };
-  const source = await readSource(request, { ...dependencies, stored }, signal);
+  const source = await readSource(request, facts, signal);
   if (source.kind === "problem") {
-    return keep({ problem: source.problem });
+    return refuse(source.problem);
   }
-  const found = await readClientAuthorities(cluster, { ...dependencies, stored }, signal);
-  if (found.kind === "problem") {
-    return keep({ problem: found.problem });
+  const trust = await readClientTrust(cluster, facts, signal);
+  if (trust.kind === "problem") {
+    return refuse(trust.problem);
   }
-  const clientAuthorities = found.text;
-  const { desired, ca, names } = source;
+  const { ca, names } = source;
+  const { desired, ...found } = whileCaChanges(request, facts, {
+    ...trust,
+    wanted: source.desired,
+  });
+  const keep = (files: StoredCertificates | null, waitingFor: string | null): Kept => ({
+    state: { ...stateOf(files, nowMs), ...found, waitingFor },
+    files,
+  });
+  const write = async (own: CertificateFiles, waitingFor: string | null): Promise<Kept> => {
+    const files = {
+      certificate: own.certificate,
+      key: own.key,
+      trusted: own.trusted,
+      ...trust.files,
+    };
+    await store.write(cluster, files, signal);
+    return keep(files, waitingFor);
+  };
   const step = planCertificates({ inForce: stored, desired, reports: members.reports, nowMs });
   switch (step.kind) {
     case "wait":
     case "done": {
       const waitingFor = step.kind === "wait" ? `waiting for ${step.for}` : null;
-      return stored === null || stored.clientAuthorities === clientAuthorities
-        ? keep({ waitingFor })
-        : await write({ ...stored, clientAuthorities }, waitingFor);
+      const { clientAuthorities, otherSite } = trust.files;
+      return stored === null ||
+        (stored.clientAuthorities === clientAuthorities && stored.otherSite === otherSite)
+        ? keep(stored, waitingFor)
+        : await write(stored, waitingFor);
     }
     case "write":
-      return await write({ ...step.files, clientAuthorities }, step.why);
+      return await write(step.files, step.why);
     case "issue": {
       if (ca === null) {
-        return keep({ problem: "the Secret or issuer in spec.tls has provided no certificate" });
+        return refuse("the Secret or issuer in spec.tls has provided no certificate");
       }
       const commonName = cluster.metadata.name;
       const leaf = await issueLeaf(ca, { commonName, names, nowMs });
-      return await write({ ...leaf, trusted: step.trusted, clientAuthorities }, step.why);
+      return await write({ ...leaf, trusted: step.trusted }, step.why);
     }
     default:
       return assertNever(step);
   }
+}
+
+/** Keeps the members' certificate if the wanted CAs do not vouch for it, and says so. */
+function whileCaChanges(
+  { cluster, nextCa = "" }: KeptCluster,
+  { stored, held, nowMs }: SourceFacts,
+  {
+    wanted,
+    isUsersCaLost,
+  }: { readonly wanted: DesiredCertificates; readonly isUsersCaLost: boolean },
+): Pick<CertificateState, "caChange" | "issuerCa"> & { readonly desired: DesiredCertificates } {
+  const isIssued = cluster.spec.tls?.issuerRef !== undefined;
+  const issuerCa = isIssued ? { issuerCa: wanted.roots } : {};
+  const users = isUsersCaLost ? (["users-ca"] as const) : [];
+  const isChanged = held && findChainProblem(held, readCertificates(wanted.roots), nowMs) !== null;
+  if (!isChanged || stored === null) {
+    const cause = "the Secret of the users' CA was deleted";
+    const caChange = { credentials: users, cause, continuesAtMs: null };
+    return { desired: wanted, ...issuerCa, ...(isUsersCaLost && { caChange }) };
+  }
+  const cause = isIssued
+    ? "cert-manager has issued a certificate from another CA"
+    : "the CA of the members' certificate was deleted or replaced";
+  return {
+    desired: {
+      roots: joinCertificates(stored.trusted, isIssued ? wanted.roots : nextCa),
+      leaf: "keep",
+    },
+    ...issuerCa,
+    caChange: { credentials: ["members-ca", ...users], cause, continuesAtMs: heldUntilMs(held[0]) },
+  };
 }
 
 type Source =
@@ -143,6 +198,7 @@ type Source =
 interface SourceFacts {
   readonly store: CertificateStore;
   readonly stored: StoredCertificates | null;
+  readonly held: ReturnType<typeof heldChain>;
   readonly nowMs: number;
 }
 
@@ -185,13 +241,17 @@ async function readSource(
  */
 async function readCa(
   { cluster, nextCa = "" }: KeptCluster,
-  { store, stored, nowMs, names }: SourceFacts & { readonly names: CertificateNames },
+  { store, stored, held, nowMs, names }: SourceFacts & { readonly names: CertificateNames },
   signal: AbortSignal,
 ): Promise<Source> {
   let ca = await store.readCa(cluster, signal);
   const [root] = ca === null ? [] : readCertificates(ca.certificate);
   if (ca === null || root === undefined || isCaRenewalDue(root, nowMs)) {
     const intact = ca && intactCa(ca);
+    if (intact === null && held !== null) {
+      // The rotation that this begins brings the new CA. Until then, the Secret can be put back.
+      return { kind: "found", desired: { roots: "", leaf: "keep" }, ca: null, names };
+    }
     ca = intact === null ? await createMembersCa(cluster, nowMs) : await extendCa(intact, nowMs);
     await store.writeCa(cluster, ca, signal);
   }
@@ -298,58 +358,6 @@ function whyNotTrustedByOldImages(
     findChainProblem(chain ?? [], trusted ?? [], nowMs, { rootsOnly: true }) === null
     ? null
     : `ca.crt lacks the root certificate, which the image of ${members.needsRoot} needs: add it, or use a newer image`;
-}
-
-type ClientAuthorities =
-  | { readonly kind: "problem"; readonly problem: string }
-  | { readonly kind: "found"; readonly text: string | null };
-
-/**
- * Returns the CAs that members trust for client certificates: those named in the spec, and the CA
- * with which the operator issues client certificates to users.
- */
-async function readClientAuthorities(
-  cluster: RaftCluster,
-  facts: SourceFacts,
-  signal: AbortSignal,
-): Promise<ClientAuthorities> {
-  const given = await readGivenAuthorities(cluster, facts.store, signal);
-  const mayHaveOwn =
-    cluster.spec.auth !== undefined || (facts.stored?.clientAuthorities ?? null) !== null;
-  if (given.kind === "problem" || !mayHaveOwn) {
-    return given;
-  }
-  const own = await keepUsersCa(cluster, facts, signal);
-  const texts = [given.text, own?.trusted].filter((text) => typeof text === "string");
-  return { kind: "found", text: texts.length === 0 ? null : texts.join("\n") };
-}
-
-async function readGivenAuthorities(
-  cluster: RaftCluster,
-  store: CertificateStore,
-  signal: AbortSignal,
-): Promise<ClientAuthorities> {
-  const name = cluster.spec.tls?.client?.authoritySecretName;
-  if (name === undefined) {
-    return { kind: "found", text: null };
-  }
-  const text = (await store.readUserSecret(cluster, name, signal))?.["ca.crt"];
-  const isUsable = text !== undefined && text.length < 256 * 1024 && hasCertificate(text);
-  return isUsable
-    ? { kind: "found", text }
-    : {
-        kind: "problem",
-        problem: `the Secret ${name} of spec.tls.client.authoritySecretName must have the certificates of CAs in PEM as ca.crt`,
-      };
-}
-
-function hasCertificate(text: string): boolean {
-  try {
-    return readCertificates(text).length > 0;
-  } catch {
-    // The text has a PEM block that is not a valid certificate.
-    return false;
-  }
 }
 
 function stateOf(

@@ -14,6 +14,8 @@ export interface IssuerReference {
 export interface StoredCertificates extends CertificateFiles {
   /** The CAs that are trusted for client certificates, or null if there are none. */
   readonly clientAuthorities: string | null;
+  /** The CAs of the other site's members, which only clients trust. */
+  readonly otherSite?: string | undefined;
 }
 
 export interface CertificateRequest {

@@ -46,3 +46,5 @@ export const WARNING: Threshold = { leftMs: 14 * DAY_MS, part: 1 / 6 };
  * letting it expire is then the greater risk.
  */
 export const LAST_RESORT: Threshold = { leftMs: DAY_MS, part: 1 / 20 };
+/** A rotation whose old CA cannot sign any more stops waiting for its owner at this point. */
+export const ROTATION_CONTINUES: Threshold = { leftMs: 3 * DAY_MS, part: 1 / 10 };

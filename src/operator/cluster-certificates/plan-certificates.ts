@@ -25,6 +25,8 @@ export interface MemberReport {
   readonly trusted: readonly string[];
   /** The fingerprints of the CAs that the member trusts for client certificates. */
   readonly clientAuthorities: readonly string[];
+  /** True while a stream to another member still uses earlier credentials. */
+  readonly isRenewing?: boolean;
 }
 
 export interface CertificateState {
@@ -197,11 +199,13 @@ function findAwaited(current: Current, { reports, nowMs }: CertificateState): st
   // Each step of a certificate rotation normally waits for unreachable members too, but not when
   // the current certificate is about to expire. One lost member must not let the certificate of all
   // the others expire.
-  const unreached = isPast(current.leaf, LAST_RESORT, nowMs)
-    ? []
-    : reports.filter(({ leaf }) => leaf === null);
+  const isLate = isPast(current.leaf, LAST_RESORT, nowMs);
+  const unreached = isLate ? [] : reports.filter(({ leaf }) => leaf === null);
   const awaited = [
     ...behind.map(({ name }) => `${name} to load the latest certificates`),
+    ...reports.flatMap(({ name, isRenewing }) =>
+      isRenewing === true && !isLate ? `${name} to renew its streams to the other members` : [],
+    ),
     ...unreached.map(({ name }) => `${name}, which cannot be reached`),
   ];
   return awaited.length === 0 ? null : awaited.join("; ");

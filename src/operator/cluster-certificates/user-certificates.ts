@@ -1,6 +1,6 @@
 import { findChainProblem } from "../../tls/chain.ts";
 import { credentialsOf } from "../../tls/certificate-folder.ts";
-import { readCertificates, writeCertificates } from "../../tls/pem.ts";
+import { type Certificate, readCertificates, writeCertificates } from "../../tls/pem.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { userSecretName, usersSecretName } from "../crd/names.ts";
@@ -11,6 +11,8 @@ import { createCa, issueLeaf, type KeyPair } from "./issue.ts";
 import type { MemberReport } from "./plan-certificates.ts";
 import { isCaRenewalDue, isRenewalDue } from "./validity.ts";
 
+const USERS_CA_NAME = "users of ";
+
 interface Dependencies {
   readonly store: CertificateStore;
   readonly nowMs: number;
@@ -20,12 +22,13 @@ interface Dependencies {
  * Returns the CA that signs the certificates of users, or null if there is none. It is created once
  * the spec has `auth`, and renewed when due. It is only trusted for client certificates, never for
  * members or servers. `trusted` also contains the earlier CAs, whose certificates stay valid.
+ * If the Secret is lost, those are found among the CAs that are `inUse` at the members.
  */
 export async function keepUsersCa(
   cluster: RaftCluster,
-  { store, nowMs }: Dependencies,
+  { store, nowMs, inUse = [] }: Dependencies & { readonly inUse?: readonly Certificate[] },
   signal: AbortSignal,
-): Promise<CertificateFiles | null> {
+): Promise<(CertificateFiles & { readonly isReplacement?: boolean }) | null> {
   const secretName = usersSecretName(cluster.metadata.name);
   const found = await readPair(cluster, secretName, store, signal);
   const [root] = found === null ? [] : readCertificates(found.certificate);
@@ -34,17 +37,20 @@ export async function keepUsersCa(
     return found;
   }
   const ca = await createUsersCa(cluster, nowMs);
-  const earlier = readCertificates(found?.trusted ?? "").filter((one) => one.notAfterMs > nowMs);
+  const own = inUse.filter(({ subject }) => subject.startsWith(`CN=${USERS_CA_NAME}`));
+  const earlier = (found === null ? own : readCertificates(found.trusted)).filter(
+    (one) => one.notAfterMs > nowMs,
+  );
   const trusted = writeCertificates([...readCertificates(ca.certificate), ...earlier]);
   const files = { ...ca, trusted };
   await store.writeOwn(cluster, { name: secretName, files }, signal);
-  return files;
+  return found === null && earlier.length > 0 ? { ...files, isReplacement: true } : files;
 }
 
 export function createUsersCa({ metadata }: RaftCluster, nowMs: number): Promise<KeyPair> {
   // The common name of the CA for users must differ from that of the members' CA at its beginning,
   // because long names are cut off at the end.
-  return createCa({ commonName: `users of ${metadata.namespace}/${metadata.name}`, nowMs });
+  return createCa({ commonName: `${USERS_CA_NAME}${metadata.namespace}/${metadata.name}`, nowMs });
 }
 
 /**

@@ -31,10 +31,14 @@ export function expiryWarning(certificate: Certificate, nowMs: number): string |
   return `the certificate ${subject} ${verb} at ${timeText(notAfterMs)} and has not been renewed`;
 }
 
-export function isPast(
+export function isPast(certificate: Validity, threshold: Threshold, nowMs: number): boolean {
+  return certificate.notAfterMs - nowMs < thresholdMs(certificate, threshold);
+}
+
+/** Returns how long before its expiry a certificate reaches the threshold. */
+export function thresholdMs(
   { notBeforeMs, notAfterMs }: Validity,
   { leftMs, part }: Threshold,
-  nowMs: number,
-): boolean {
-  return notAfterMs - nowMs < Math.min(leftMs, (notAfterMs - notBeforeMs) * part);
+): number {
+  return Math.min(leftMs, (notAfterMs - notBeforeMs) * part);
 }

@@ -270,6 +270,8 @@ export interface RecoveryStatus {
  */
 export interface AbandonedStatus {
   readonly clusterIDs: readonly string[];
+  /** The volume from which the last recovery began. It is kept if its member has to move away. */
+  readonly survivorUID?: string;
   /**
    * The volumes of earlier clusters that lost their quorum and were replaced. Their pod ordinals
    * are not reused while the volumes exist.
@@ -372,7 +374,7 @@ export type Credential = "admin-token" | "members-ca" | "users-ca";
 
 export type RotationPhase = Exclude<
   ClusterReasons["CredentialsRotated"]["True" | "False"],
-  "EarlierRotationUnfinished"
+  "EarlierRotationUnfinished" | "CaReplaced"
 >;
 
 /** The latest rotation of credentials, which may still be in progress. */
@@ -385,6 +387,10 @@ export interface RotationStatus {
   /** The time at which the rotation entered its current phase. */
   readonly since: string;
   readonly message: string;
+  /** What has happened to a CA, if that makes this rotation necessary. */
+  readonly cause?: string;
+  /** When the rotation stops waiting for its owner, because the old CA cannot sign any more. */
+  readonly continuesAt?: string;
 }
 
 export interface TlsRecord {

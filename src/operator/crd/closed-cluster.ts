@@ -1,4 +1,5 @@
 import { listAt, textAt } from "../../utils/json.ts";
+import type { RaftCluster } from "./api-types.ts";
 
 /**
  * Why a mirror has closed a whole cluster to its clients. A target receives a copy, and a fenced
@@ -28,6 +29,11 @@ function closedCondition(cluster: unknown): unknown {
 export function closedAs(cluster: unknown): ClosedAs | null {
   const reason = textAt(closedCondition(cluster), "reason");
   return (["target", "fenced"] as const).find((as) => CLOSED_REASONS[as].closed === reason) ?? null;
+}
+
+/** Returns true if the cluster makes no backups until its mirror is promoted. */
+export function backupsWait(cluster: RaftCluster, closed = closedAs(cluster)): boolean {
+  return closed === "target" && cluster.spec.backup?.whileStandby !== true;
 }
 
 /** Returns a text that changes whenever a RaftCluster is closed or opened; null if it never was. */

@@ -22,6 +22,7 @@ export const KEY_VALUE_FIELDS: readonly string[] = [
   "auth.namespaceSelector",
   "auth.defaultLimits",
   "auth.maxLimits",
+  "auth.tenants",
   "auth.maxCertificateDays",
   "auth.maxRetained",
 ];

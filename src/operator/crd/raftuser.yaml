@@ -263,6 +263,13 @@ spec:
                 secretName:
                   description: The Secret with the credentials.
                   type: string
+                generationSince:
+                  description: The `validFrom` with which the present generation began. It is only set if the cluster has `spec.tls.client.otherSiteSecretName`.
+                  type: string
+                  format: date-time
+                hasDerivedPassword:
+                  description: True if a release before 0.6.0 has derived the password from the admin token. Raise `spec.authentication.generation` to get a random one.
+                  type: boolean
                 rotationID:
                   description: The id of the cluster's latest rotation of credentials that has reached the Secret.
                   type: string

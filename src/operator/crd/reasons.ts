@@ -161,6 +161,10 @@ export interface ClusterReasons {
     False: "ProtectionNotEnforced";
     Unknown: "ProtectionNotChecked";
   };
+  FormatLimited: {
+    True: "WithinFormatLimit";
+    False: "FormatLimitPassed" | "FormatLimitNotEnforced";
+  };
   CredentialsRotated: {
     True: "Complete";
     False:
@@ -168,6 +172,7 @@ export interface ClusterReasons {
       | "Issuing"
       | "UpdatingSecrets"
       | "WaitingForClients"
+      | "CaReplaced"
       | "Revoking"
       | "Cancelled"
       | "Failed"

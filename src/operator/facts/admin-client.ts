@@ -119,6 +119,8 @@ export type NodeStatus =
       readonly spaceShortage?: string;
       /** The disk format that the cluster uses. It is absent if the node does not report it. */
       readonly formatVersion?: number;
+      /** The highest format that this node would switch to, given its release and its limit. */
+      readonly formatAllowed?: number;
       /**
        * How many old revisions of keys the node keeps, by age and by count. Absent from nodes of
        * versions that do not report it.
@@ -701,6 +703,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     notReadyReason: answer.notReadyReason,
     spaceShortage: answer.spaceShortage,
     ...(answer.formatVersionUsed === 0 ? {} : { formatVersion: answer.formatVersionUsed }),
+    formatAllowed: Math.min(answer.formatVersionMax, answer.formatVersionLimit || Infinity),
     restartReason: answer.restartReason,
     ...(answer.givenUpClusterIds.length === 0
       ? {}

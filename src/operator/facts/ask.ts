@@ -156,6 +156,7 @@ function settingsOf(seen: Look): MemberSettings {
     scaleCommand,
     tlsPolicy: spec.paused ? undefined : status?.tls?.policy,
     historyBounds: hasNewSettings ? historyBoundsOf(cluster) : undefined,
+    formatLimit: spec.paused ? undefined : { version: spec.maxFormatVersion ?? 0 },
     holdPolicy: spec.paused ? undefined : holdPolicyOf(cluster),
     historyBoundsAreDefault: hasNewSettings ? !isCompactionAsked(spec) : undefined,
     // The schedule of data integrity checks is sent to the nodes even if `spec.integrityChecks` is

@@ -16,6 +16,9 @@ export function memberCertificates(observation: ClusterObservation): MemberCerti
     host: parseHostPort(pods[0]?.pod.peerAddress ?? "")?.host ?? null,
     needsRoot: old?.pod.name ?? null,
     reports: reportsOf(observation),
+    canRotate: pods.every(
+      ({ report }) => report.kind !== "answered" || report.status.credentials !== undefined,
+    ),
   };
 }
 
@@ -37,6 +40,7 @@ function reportsOf({ pods }: ClusterObservation): readonly MemberReport[] {
               leaf: tls.certificate ?? "",
               trusted: tls.trusted,
               clientAuthorities: tls.clientAuthorities,
+              ...(report.status.credentials?.outdatedStreams ? { isRenewing: true } : {}),
             },
           ];
     });

@@ -6,6 +6,8 @@ export interface NodeCredentials {
   readonly tokenIds: readonly string[];
   /** The number of connections that are still open although their CA is no longer trusted. */
   readonly distrustedConnections: number;
+  /** The streams to other members that still use earlier credentials. It is absent if none does. */
+  readonly outdatedStreams?: number;
 }
 
 export function credentialsFrom({ credentials }: raft.v1.StatusResponse): {
@@ -14,8 +16,12 @@ export function credentialsFrom({ credentials }: raft.v1.StatusResponse): {
   if (credentials === null || credentials === undefined) {
     return {};
   }
-  const { tokenIds, distrustedConnections } = credentials;
+  const { tokenIds, distrustedConnections, outdatedStreams } = credentials;
   return {
-    credentials: { tokenIds: tokenIds ?? [], distrustedConnections: distrustedConnections ?? 0 },
+    credentials: {
+      tokenIds: tokenIds ?? [],
+      distrustedConnections: distrustedConnections ?? 0,
+      ...(outdatedStreams ? { outdatedStreams } : {}),
+    },
   };
 }

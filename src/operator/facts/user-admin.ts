@@ -37,7 +37,7 @@ export interface ManagedUser {
 
 /** A tenant whose data a cluster holds. */
 export interface ListedTenant {
-  /** Is "target" or "fenced" while a mirror or a restore has closed the tenant. */
+  /** Is "target", "fenced" or "suspended" while the tenant is closed to its clients. */
   readonly closedAs?: string;
   readonly keyPrefix: string;
   /** The tenant's user, or null if the user was deleted and the data was retained. */
@@ -63,6 +63,8 @@ export interface StoredUser {
   readonly storedBytes: number | null;
   /** The user's key prefix. It is absent unless the user is a tenant. */
   readonly keyPrefix?: string;
+  /** As in `ListedTenant`. */
+  readonly closedAs?: string;
 }
 
 /**
@@ -80,6 +82,11 @@ export interface UserAdmin {
   putUser(
     target: AdminTarget,
     put: { readonly user: ManagedUser; readonly previousUntilMs: number },
+    options: AdminCallOptions,
+  ): Promise<void>;
+  suspendTenant(
+    target: AdminTarget,
+    wish: { readonly keyPrefix: string; readonly isSuspended: boolean },
     options: AdminCallOptions,
   ): Promise<void>;
   /** Deletes a managed user. A user of the same name that clients have created is left alone. */
@@ -161,6 +168,7 @@ export class UserAdminClient implements UserAdmin {
       validFromMs: (user?.certificatesNotBeforeSeconds ?? 0) * 1000,
       storedBytes: tenant?.isCounted === true ? (tenant.storedBytes ?? 0) : null,
       ...(tenant === undefined ? {} : { keyPrefix: tenant.keyPrefix ?? "" }),
+      ...(tenant?.closedAs ? { closedAs: tenant.closedAs } : {}),
     };
   }
 
@@ -191,6 +199,14 @@ export class UserAdminClient implements UserAdmin {
       previousPasswordUntilSeconds: Math.floor(previousUntilMs / 1000),
     };
     await call(target, MANAGED_USERS.PutUser, request, options);
+  }
+
+  async suspendTenant(
+    target: AdminTarget,
+    wish: Parameters<UserAdmin["suspendTenant"]>[1],
+    options: AdminCallOptions,
+  ): Promise<void> {
+    await call(target, MANAGED_USERS.SuspendTenant, wish, options);
   }
 
   async deleteUser(target: AdminTarget, name: string, options: AdminCallOptions): Promise<void> {

@@ -2,7 +2,7 @@ import type { Registry } from "prom-client";
 import { MetricSet } from "../../utils/metric-set.ts";
 import type { RaftClusterStatus } from "../crd/api-types.ts";
 import { RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
-import { isOfKind, type KubeObject } from "../kube-runtime/kube-object.ts";
+import { conditionOf, isOfKind, type KubeObject } from "../kube-runtime/kube-object.ts";
 import { isArchiveStopped } from "../crd/archive-suspension.ts";
 import { closedAs, isGapOfMirror } from "../crd/closed-cluster.ts";
 import type { StoredCluster } from "../kube-runtime/kube-types.ts";
@@ -29,9 +29,12 @@ const GAUGES: readonly {
   },
   {
     name: "raft_operator_backup_next_timestamp_seconds",
-    help: "When a cluster's next scheduled backup is due, in seconds since 1970; missing while a mirror fills the cluster",
+    help: "When a cluster's next scheduled backup is due, in seconds since 1970; missing while backups wait for a promotion",
     read: (status) =>
-      closedAs({ status }) === "target" ? null : secondsOf(status.backup?.nextTime),
+      closedAs({ status }) === "target" &&
+      conditionOf({ status }, "BackupsScheduled")?.status !== "True"
+        ? null
+        : secondsOf(status.backup?.nextTime),
   },
   {
     name: "raft_operator_archive_recoverable_until_timestamp_seconds",

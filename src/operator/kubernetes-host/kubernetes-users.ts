@@ -134,7 +134,12 @@ export class KubernetesUsers implements UserHost {
     }
     const name = secretNameOf(user);
     if (secret === null && user.status?.secretName === name) {
-      const message = `the Secret ${name} was deleted, and is written again; its earlier credentials stay valid until spec.authentication.generation changes or they expire`;
+      const { type, passwordSecretName } = user.spec.authentication;
+      const earlier =
+        type === "Password" && passwordSecretName === undefined
+          ? "it has a new password, and the earlier one works for one more day"
+          : "its earlier credentials stay valid until spec.authentication.generation changes or they expire";
+      const message = `the Secret ${name} was deleted, and is written again; ${earlier}`;
       this.recordEvent(user, normalEvent("SecretRestored", message));
     } else {
       const message = `wrote the credentials to the Secret ${name}`;

@@ -17,6 +17,7 @@ export function shownUser(user: StoredUser) {
     reason: conditionOf(user, "Ready")?.reason ?? null,
     secretName: status?.secretName ?? null,
     rotationId: status?.rotationID ?? null,
+    password: status?.hasDerivedPassword === true ? "derived" : null,
   };
 }
 
@@ -50,7 +51,9 @@ export function registerUserMetrics(dependencies: {
           ];
           return [
             { namespace, raftuser, raftcluster },
-            reason === "ClusterClosed" ? null : Number(reason === "Ready"),
+            reason === "ClusterClosed" || reason === "Suspended"
+              ? null
+              : Number(reason === "Ready"),
           ];
         }),
     },

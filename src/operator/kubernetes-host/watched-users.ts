@@ -66,5 +66,6 @@ export function progressOfWatched(
       name: keyText(keyOf(user)),
       reason: keptOfUser(user, "reason"),
       rotationId: keptOfUser(user, "rotationId"),
+      hasDerivedPassword: keptOfUser(user, "password") === "derived",
     }));
 }

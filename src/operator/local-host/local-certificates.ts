@@ -8,6 +8,7 @@ import {
   credentialsOf,
   filesOf,
   KEY_FILE,
+  OTHER_SITE_FILE,
   textsOf,
   TRUSTED_FILE,
 } from "../../tls/certificate-folder.ts";
@@ -24,6 +25,7 @@ import type {
 import { HostError } from "../crd/host-error.ts";
 import { writingTo } from "./disk-space.ts";
 import { replaceFolder } from "./replace-folder.ts";
+import { OTHER_USERS_KEY } from "../cluster-certificates/client-authorities.ts";
 
 /**
  * The names that Kubernetes allows for a Secret. They are enforced here too, because the name
@@ -52,6 +54,7 @@ export async function readNodeCredentials(folder: string): Promise<Credentials |
     KEY_FILE,
     TRUSTED_FILE,
     CLIENT_AUTHORITIES_FILE,
+    OTHER_SITE_FILE,
   ]);
   return credentialsOf(textsOf(files));
 }
@@ -130,8 +133,11 @@ export class LocalCertificates implements CertificateStore {
       });
     }
     const path = join(secretsFolder(this.#folder), name);
-    const needed =
-      name === spec.tls?.secretName ? [CERTIFICATE_FILE, KEY_FILE, TRUSTED_FILE] : [TRUSTED_FILE];
+    const needed = [
+      ...(name === spec.tls?.secretName ? [CERTIFICATE_FILE, KEY_FILE] : []),
+      TRUSTED_FILE,
+      ...(name === spec.tls?.client?.otherSiteSecretName ? [OTHER_USERS_KEY] : []),
+    ];
     const files = await readFiles(path, needed);
     const missing = needed.filter((file) => files[file] === undefined);
     if (missing.length > 0) {

@@ -73,6 +73,7 @@ export class LocalRotation implements RotationHost {
         name: keyText(metadata),
         reason: status?.conditions?.[0]?.reason ?? null,
         rotationId: status?.rotationID ?? null,
+        hasDerivedPassword: status?.hasDerivedPassword === true,
       }));
   }
 

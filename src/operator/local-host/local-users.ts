@@ -19,7 +19,7 @@ import {
 
 /**
  * This file says which generation of credentials a user's folder holds, like the annotation of a
- * Secret. Without it, the password would be derived again, and would change with the admin token.
+ * Secret. Without it, the user would get a new password.
  */
 const RECORD_FILE = ".generation";
 

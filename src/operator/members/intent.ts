@@ -6,6 +6,7 @@ import type {
   RemoveNodeCall,
   TransferLeadershipCall,
 } from "../facts/admin-client.ts";
+import type { AbandonedStatus } from "../crd/api-types.ts";
 
 /** How to reach a pod's node. */
 export interface NodeTarget {
@@ -103,6 +104,8 @@ export type MembershipIntent =
        * time. It is null if the change ends for any other reason.
        */
       readonly joinTimeout: string | null;
+      /** The new `status.abandoned`, if the change leaves a volume that must be kept. */
+      readonly abandoned?: AbandonedStatus;
     }
   | JoinStep
   | LeaderStep

@@ -1,4 +1,5 @@
 import type {
+  AbandonedStatus,
   JoinTimeoutStatus,
   MemberStatus,
   MembershipOperation,
@@ -95,9 +96,9 @@ export class MembershipView {
   readonly zones: Zones | undefined;
   /** The ordinals that the members should have, in ascending order. */
   readonly wantedOrdinals: readonly number[];
+  readonly abandoned: AbandonedStatus | undefined;
   readonly #lowestNeededOrdinal: number;
   readonly #ordinalsToRead: readonly number[];
-  readonly #isRecovered: boolean;
   readonly #clusterName: string;
   readonly #pods: readonly ObservedPod[];
   readonly #assigned: readonly AssignedPod[];
@@ -137,7 +138,7 @@ export class MembershipView {
     this.wantedOrdinals = [...wantedOrdinals(facts), ...extra];
     this.#lowestNeededOrdinal = lowestNeededOrdinal(facts);
     this.#ordinalsToRead = ordinalsToRead(facts.observation);
-    this.#isRecovered = status.abandoned !== undefined;
+    this.abandoned = status.abandoned;
     this.#clusterName = cluster.metadata.name;
     this.#whereToAsk = facts.observation.workload?.whereToAsk ?? null;
     this.#whyPodIsMissing = facts.observation.workload?.whyPodIsMissing ?? null;
@@ -197,7 +198,7 @@ export class MembershipView {
    */
   get #changesOrdinal(): boolean {
     return (
-      (this.#isRecovered || this.volumeChange !== null) &&
+      (this.abandoned !== undefined || this.volumeChange !== null) &&
       this.voters.length === this.spec.replicas &&
       this.voters.every(({ ordinal }) => ordinal >= 0) &&
       this.voters.some(({ ordinal }) => !this.wantedOrdinals.includes(ordinal)) &&

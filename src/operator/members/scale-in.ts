@@ -1,4 +1,4 @@
-import type { RemoveMemberOperation } from "../crd/api-types.ts";
+import type { AbandonedStatus, RemoveMemberOperation } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { actIn, blockedBy, waitIn } from "./decision.ts";
 import type { Blocked, MembershipDecision } from "./decision.ts";
@@ -202,7 +202,8 @@ export function moveLeadership(view: MembershipView, victim: ViewMember): Member
 
 /**
  * Cleans up after a member's removal is committed: waits until its pod is gone, and then deletes
- * its volume if the retention policy says so.
+ * its volume if the retention policy says so. The survivor of a recovery keeps its volume like the
+ * lost members, because nobody has asked to remove it.
  */
 export function cleanUpAfterRemoval(
   view: MembershipView,
@@ -210,6 +211,8 @@ export function cleanUpAfterRemoval(
 ): MembershipDecision {
   const { nodeID, ordinal, volumeUID } = operation;
   const name = view.podNameAt(ordinal);
+  const volume = view.volumeAt(ordinal);
+  const abandoned = withSurvivor(view.abandoned, volume);
   if (view.canRemovePodAt(ordinal)) {
     if (view.podAt(ordinal) !== null) {
       return view.waitUntilGone(ordinal, {
@@ -217,19 +220,35 @@ export function cleanUpAfterRemoval(
         message: `node ${nodeID} is removed: waiting until ${name} is gone`,
       });
     }
-    const volume = view.volumeAt(ordinal);
-    const { whenScaled } = view.spec.storage.retentionPolicy;
-    if (volume !== null && volume.uid === volumeUID && whenScaled === "Delete") {
+    const isKept = abandoned !== null || view.spec.storage.retentionPolicy.whenScaled !== "Delete";
+    if (volume !== null && volume.uid === volumeUID && !isKept) {
       return deleteVolume(volume, {
         phase: "DeletingVolume",
         because: `node ${nodeID} was removed and storage.retentionPolicy.whenScaled is Delete`,
       });
     }
   }
-  const message = `node ${nodeID} on ${name} is removed: ${view.voters.length} members`;
+  const kept = abandoned === null ? "" : "; its volume is kept in status.abandoned.volumes";
+  const message = `node ${nodeID} on ${name} is removed: ${view.voters.length} members${kept}`;
+  const event = normalEvent("MemberRemoved", message);
   return actIn(
     "Finishing",
-    { kind: "end", event: normalEvent("MemberRemoved", message), joinTimeout: null },
+    { kind: "end", event, joinTimeout: null, ...(abandoned && { abandoned }) },
     message,
   );
+}
+
+/** Returns null unless this is the survivor's volume, and old volumes are still in its way. */
+function withSurvivor(
+  before: AbandonedStatus | undefined,
+  volume: AbandonedStatus["volumes"][number] | null,
+): AbandonedStatus | null {
+  if (volume === null || before?.survivorUID !== volume.uid || before.volumes.length === 0) {
+    return null;
+  }
+  const { name, uid, ordinal } = volume;
+  const volumes = [...before.volumes, { name, uid, ordinal }].toSorted(
+    (one, other) => one.ordinal - other.ordinal,
+  );
+  return { clusterIDs: before.clusterIDs, volumes };
 }

@@ -563,10 +563,9 @@ function intentStep(facts: Facts, intent: MembershipIntent): Step {
       const joinTimeout =
         intent.joinTimeout === null ? null : joinTimeoutOf(facts, intent.joinTimeout);
       const ended = withoutJoinTimeout(facts);
-      return {
-        kind: "endOperation",
-        ...decided(ended, joinTimeout === null ? {} : { joinTimeout }, [intent.event]),
-      };
+      const { abandoned } = intent;
+      const fields = { ...(joinTimeout && { joinTimeout }), ...(abandoned && { abandoned }) };
+      return { kind: "endOperation", ...decided(ended, fields, [intent.event]) };
     }
     case "join":
     case "addLearnerNode":

@@ -279,11 +279,14 @@ export function abandonedBy(
         report.status.state === "Unassigned" &&
         report.status.holdsClients !== true,
     );
+  const survivorUID = volumes.find(({ ordinal }) => ordinal === survivor.pod.ordinal)?.uid;
+  const kept = volumes
+    .filter(({ ordinal }) => ordinal !== survivor.pod.ordinal && !isEmpty(ordinal))
+    .map(({ name, uid, ordinal }) => ({ name, uid, ordinal }));
   return {
     clusterIDs: [...new Set([...clusterIDs, recovery.abandonedClusterID])],
-    volumes: volumes
-      .filter(({ ordinal }) => ordinal !== survivor.pod.ordinal && !isEmpty(ordinal))
-      .map(({ name, uid, ordinal }) => ({ name, uid, ordinal })),
+    ...(survivorUID !== undefined && kept.length > 0 && { survivorUID }),
+    volumes: kept,
   };
 }
 

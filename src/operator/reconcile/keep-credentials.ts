@@ -1,3 +1,4 @@
+import { trustedAtBothSites } from "../../tls/certificate-folder.ts";
 import { keepCertificates } from "../cluster-certificates/certificate-keeper.ts";
 import { keepUserCertificates } from "../cluster-certificates/user-certificates.ts";
 import { HostError } from "../crd/host-error.ts";
@@ -61,7 +62,7 @@ async function keepAllCertificates(
       signal,
     );
     looks.update(cluster.metadata, { certificates: files });
-    const known = { trusted: files?.trusted ?? null, reports: members.reports };
+    const known = { trusted: files && trustedAtBothSites(files), reports: members.reports };
     const users = await keepUserCertificates(cluster, known, dependencies, signal);
     return { certificateState: { ...state, users }, files };
   } catch (error) {

@@ -27,13 +27,14 @@ export async function applyPhase(
     const name = usersSecretName(cluster.metadata.name);
     const stored = await readPair(cluster, name, store, signal);
     const files = usersCaIn(phase, stored, usersCa);
-    if (files.certificate !== stored?.certificate || files.trusted !== stored.trusted) {
+    const isSame = files?.certificate === stored?.certificate && files?.trusted === stored?.trusted;
+    if (files !== null && !isSame) {
       await store.writeOwn(cluster, { name, files }, signal);
     }
   }
   // The members keep their certificate until the clients have been restarted with the new CA.
   // `keepCertificates` then replaces it, and drops the old CA once all members have followed.
-  if (membersCa !== null && phase === "Revoking") {
+  if (membersCa !== null && phase === "Revoking" && cluster.spec.tls?.issuerRef === undefined) {
     const stored = await store.readCa(cluster, signal);
     if (stored?.certificate !== membersCa.certificate) {
       await store.writeCa(cluster, membersCa, signal);
@@ -57,9 +58,13 @@ function usersCaIn(
   phase: RotationPhase,
   stored: CertificateFiles | null,
   ca: KeyPair,
-): CertificateFiles {
-  if (phase === "Revoking" || stored === null) {
+): CertificateFiles | null {
+  if (phase === "Revoking") {
     return { ...ca, trusted: ca.certificate };
+  }
+  // `keepCertificates` replaces a lost Secret first, because it knows the CAs that are in use.
+  if (stored === null) {
+    return null;
   }
   const { certificate, key } = phase === "Trusting" ? stored : ca;
   return { certificate, key, trusted: joinCertificates(ca.certificate, stored.trusted) };

@@ -4,6 +4,7 @@ import { assertNever } from "../../utils/assert.ts";
 import { someNames } from "../../utils/some-names.ts";
 import type { StoredCertificates } from "../cluster-certificates/certificate-store.ts";
 import type { RotationStatus } from "../crd/api-types.ts";
+import { tlsSecretName, usersSecretName } from "../crd/names.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { type RotationRequest, whyNotRotatable } from "../crd/rotation.ts";
 import type { NodeStatus } from "../facts/admin-client.ts";
@@ -44,8 +45,10 @@ export const FIRST_STEP: Progress = {
 /** Returns why the cluster cannot rotate these credentials, or null if it can. */
 export function whyNotRotate(
   { cluster, pods }: RotationFacts["observation"],
-  { credentials }: Pick<RotationStatus, "credentials">,
+  rotation: Pick<RotationStatus, "credentials" | "cause">,
 ): string | null {
+  const isByIssuer = rotation.cause !== undefined && cluster.spec.tls?.issuerRef !== undefined;
+  const credentials = rotation.credentials.filter((one) => !isByIssuer || one !== "members-ca");
   const old = pods.find(
     ({ report }) => report.kind === "answered" && report.status.credentials === undefined,
   );
@@ -83,7 +86,8 @@ export function planRotation(facts: RotationFacts): Progress {
       );
     case "WaitingForClients":
       return (
-        stayFor(awaitedClients(facts)) ?? {
+        stayFor(awaitedClients(facts)) ??
+        stayFor(awaitedStreams(facts)) ?? {
           phase: "Revoking",
           message: "the old credentials are being dropped",
         }
@@ -92,7 +96,7 @@ export function planRotation(facts: RotationFacts): Progress {
       return (
         stayFor(awaitedMembers(facts, refusesOld, "to drop the old credentials")) ?? {
           phase: "Complete",
-          message: "all running members refuse the old credentials",
+          message: `all running members refuse the old credentials${passwordWarning(facts)}`,
         }
       );
     case "Complete":
@@ -132,6 +136,19 @@ function awaitedMembers(
   return running.length === 0 ? "waiting for the members to start" : null;
 }
 
+/** A member would cut a stream with the old token, and the writes that it forwards would fail. */
+function awaitedStreams({ observation }: RotationFacts): string | null {
+  const behind = observation.pods.filter(
+    ({ report }) => report.kind === "answered" && report.status.credentials?.outdatedStreams,
+  );
+  const names = listOf(behind.map(({ pod }) => pod));
+  return behind.length === 0 ? null : `waiting for ${names} to renew the streams to other members`;
+}
+
+function isForced({ rotation, request, nowMs }: RotationFacts): boolean {
+  return request?.skipsWait === true || nowMs >= Date.parse(rotation.continuesAt ?? "");
+}
+
 function acceptsNew({ tls, credentials }: NodeStatus, { next }: RotationFacts): boolean {
   return (
     includesAll(credentials?.tokenIds, next.token === null ? [] : [tokenId(next.token)]) &&
@@ -148,6 +165,7 @@ function refusesOld({ tls, credentials }: NodeStatus, facts: RotationFacts): boo
   const { token, membersCa, usersCa } = facts.next;
   return (
     credentials?.distrustedConnections === 0 &&
+    credentials.outdatedStreams === undefined &&
     (token === null || includesAll([tokenId(token)], credentials.tokenIds)) &&
     (membersCa === null || includesAll(fingerprintsOf(membersCa.certificate), tls?.trusted)) &&
     (usersCa === null ||
@@ -156,9 +174,8 @@ function refusesOld({ tls, credentials }: NodeStatus, facts: RotationFacts): boo
 }
 
 function awaitedSecrets(facts: RotationFacts): string | null {
-  const { observation, rotation, request, users, nowMs } = facts;
-  const isOverdue =
-    request?.skipsWait === true && nowMs >= Date.parse(rotation.since) + SECRETS_MAX_MS;
+  const { observation, rotation, users, nowMs } = facts;
+  const isOverdue = isForced(facts) && nowMs >= Date.parse(rotation.since) + SECRETS_MAX_MS;
   if (!rotatesCa(facts) || isOverdue) {
     return null;
   }
@@ -174,7 +191,7 @@ function awaitedSecrets(facts: RotationFacts): string | null {
 
 function awaitedClients(facts: RotationFacts): string | null {
   const { rotation, request, mountDelayMs, nowMs } = facts;
-  if (request?.skipsWait === true) {
+  if (isForced(facts)) {
     return null;
   }
   if (request?.confirmed !== rotation.since) {
@@ -193,9 +210,23 @@ function adviceOf(facts: RotationFacts): string {
     behind.length === 0
       ? ""
       : `. These RaftUsers still have their old Secrets, and will be locked out until they are ready: ${listOf(behind)}`;
-  return facts.request?.skipsWait === true
-    ? `the wait for clients is skipped${warning}`
-    : `the old credentials stay valid until you prepare the clients and run rotate --continue${warning}`;
+  const { cluster } = facts.observation;
+  const { name } = cluster.metadata;
+  const otherSite =
+    rotatesCa(facts) && cluster.spec.tls?.client?.otherSiteSecretName !== undefined
+      ? `. The other site needs the new CAs first: copy ca.crt of the Secrets ${tlsSecretName(name)} and ${usersSecretName(name)} into the Secret of its otherSiteSecretName, now and once more when the rotation is complete`
+      : "";
+  const more = `${otherSite}${warning}${passwordWarning(facts)}`;
+  return isForced(facts)
+    ? `the wait for clients is skipped${more}`
+    : `the old credentials stay valid until you prepare the clients and run rotate --continue${more}`;
+}
+
+function passwordWarning({ next, users }: RotationFacts): string {
+  const derived = (users ?? []).filter(({ hasDerivedPassword }) => hasDerivedPassword === true);
+  return next.token === null || derived.length === 0
+    ? ""
+    : `. The passwords of these RaftUsers were derived from an earlier admin token, so raise their spec.authentication.generation if that has leaked: ${listOf(derived)}`;
 }
 
 function usersBehind(facts: RotationFacts): readonly UserProgress[] {

@@ -15,6 +15,7 @@ export interface UserProgress {
   readonly reason: string | null;
   /** The id of the latest rotation whose credentials are in its Secret. */
   readonly rotationId: string | null;
+  readonly hasDerivedPassword?: boolean;
 }
 
 /** What a rotation needs from Kubernetes or from the local machine. Methods throw HostError. */

@@ -65,6 +65,7 @@ export class RotationRound {
     if (rotation === null) {
       await this.#keepCertificates(newRequest(this.#cluster) === null ? "" : this.#trusted);
       await this.#attempt(() => this.#followRequest());
+      await this.#attempt(() => this.#followCaChange());
     } else {
       await this.#attempt(() => this.#advance(rotation));
     }
@@ -108,6 +109,30 @@ export class RotationRound {
     }
   }
 
+  async #followCaChange(): Promise<void> {
+    const { nowMs } = this.#dependencies;
+    const { credentials = [] } = this.#observation.certificateState?.caChange ?? {};
+    if (credentials.length > 0 && activeRotation(this.#cluster) === null) {
+      const unfinished = unfinishedCredentials(this.#cluster).filter(
+        (one) => !credentials.includes(one),
+      );
+      const begun = { id: `auto-${nowMs}`, credentials, unfinished, since: rfc3339(nowMs) };
+      await this.#record(this.#withCause({ ...begun, ...FIRST_STEP }));
+    }
+  }
+
+  /** A deadline is dropped again if the old CA has come back. */
+  #withCause(rotation: RotationStatus): RotationStatus {
+    const state = this.#observation.certificateState;
+    const { credentials = [], cause = "", continuesAtMs = null } = state?.caChange ?? {};
+    const { continuesAt: _earlier, ...timeless } = rotation;
+    if (!credentials.some((one) => rotation.credentials.includes(one))) {
+      return state?.problem === null ? timeless : rotation;
+    }
+    const deadline = continuesAtMs === null ? {} : { continuesAt: rfc3339(continuesAtMs) };
+    return { ...timeless, cause, ...deadline };
+  }
+
   async #advance(rotation: RotationStatus): Promise<void> {
     let progress: Progress;
     try {
@@ -122,7 +147,7 @@ export class RotationRound {
     }
     const since =
       progress.phase === rotation.phase ? rotation.since : rfc3339(this.#dependencies.nowMs);
-    await this.#record({ ...rotation, ...progress, since });
+    await this.#record(this.#withCause({ ...rotation, ...progress, since }));
   }
 
   async #step(rotation: RotationStatus): Promise<Progress> {
@@ -152,11 +177,14 @@ export class RotationRound {
       const version = createHash("sha256").update(state.join()).digest("hex").slice(0, 16);
       await this.#attempt(async () => host.refreshMounts?.(cluster, version, this.#signal));
     }
+    // With cert-manager, it is the issuer that brings the members' new CA.
+    const certificate = this.#observation.certificateState?.issuerCa;
+    const isIssued = next.membersCa !== null && certificate !== undefined;
     return planRotation({
       observation: this.#observation,
       rotation,
       request,
-      next,
+      next: isIssued ? { ...next, membersCa: { certificate, key: "" } } : next,
       stored: files,
       users: await host.users(cluster),
       mountDelayMs: host.mountDelayMs,
@@ -193,13 +221,14 @@ export class RotationRound {
     }
     const cluster = await host.writeStatus(this.#cluster, { ...status, rotation }, this.#signal);
     this.#observation = { ...this.#observation, cluster };
-    const { phase, credentials, message } = rotation;
+    const { phase, credentials, message, cause } = rotation;
+    const alarm = phase === "Trusting" && cause !== undefined ? `${cause}, so ` : "";
     if (phase !== status?.rotation?.phase) {
       host.recordEvent(cluster, {
-        type: phase === "Failed" ? "Warning" : "Normal",
+        type: phase === "Failed" || alarm !== "" ? "Warning" : "Normal",
         reason: "Rotation",
         action: "Rotate",
-        message: `${phase} (${credentials.join(", ")}): ${message}`,
+        message: `${phase} (${credentials.join(", ")}): ${alarm}${message}`,
       });
     }
   }

@@ -1,4 +1,4 @@
-import { createHmac } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { credentialsOf } from "../../tls/certificate-folder.ts";
 import { type Certificate, readCertificates } from "../../tls/pem.ts";
@@ -13,8 +13,10 @@ import {
 import { isValidFor } from "../cluster-certificates/user-certificates.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
+import type { StoredUser } from "../facts/user-admin.ts";
+import { assignedPods, leaderOf } from "../members/identity.ts";
 import { type CredentialsRecord, type RaftUser, userNameOf } from "./raft-user.ts";
-import type { UserFacts } from "./user-facts.ts";
+import type { FoundCluster, UserFacts } from "./user-facts.ts";
 import type { UserSecret } from "./user-host.ts";
 import { recordIn } from "./user-secret.ts";
 
@@ -58,6 +60,39 @@ export function recordOf(facts: UserFacts, nowMs: number): CredentialsRecord {
 }
 
 /**
+ * Like `recordOf`, but a standby that accepts its primary's certificates takes over the primary's
+ * cutoff, because a later one of its own would revoke them at the promotion. A new generation
+ * counts as done once a revocation has been copied. Otherwise it takes effect at the promotion.
+ */
+export function recordAt(
+  facts: UserFacts & { readonly cluster: FoundCluster; readonly leader: { stored: StoredUser } },
+  nowMs: number,
+): { readonly record: CredentialsRecord; readonly generationSince: string | undefined } {
+  const { user, cluster, leader } = facts;
+  const { credentials: known, generationSince = known?.validFrom } = user.status ?? {};
+  const own = recordOf(facts, nowMs);
+  const isShared = cluster.observation.cluster.spec.tls?.client?.otherSiteSecretName !== undefined;
+  const isStandby = leaderOf(assignedPods(cluster.observation))?.node.closedAs === "target";
+  if (!isShared) {
+    return { record: own, generationSince: undefined };
+  }
+  const isNew = known?.generation !== own.generation;
+  if (!isStandby || !leader.stored.exists) {
+    return { record: own, generationSince: isNew ? own.validFrom : generationSince };
+  }
+  const validFrom = rfc3339(leader.stored.validFromMs);
+  if (known === undefined || generationSince === undefined) {
+    return { record: { ...own, validFrom }, generationSince: validFrom };
+  }
+  return isNew && validFrom > generationSince
+    ? { record: { ...own, validFrom }, generationSince: validFrom }
+    : {
+        record: { ...known, validFrom },
+        generationSince: validFrom < generationSince ? validFrom : generationSince,
+      };
+}
+
+/**
  * Returns the password in a Secret's entry, or an empty text if it is missing or too long. A
  * trailing newline is removed, because `echo` and editors add one.
  */
@@ -66,16 +101,23 @@ export function passwordIn(entry: string | null | undefined): string {
   return Buffer.byteLength(password) <= PASSWORD_BYTES_MAX ? password : "";
 }
 
-/**
- * Returns the user's password, or null if the user has a certificate instead. A new password is
- * derived from the cluster's admin token, so the result is the same if the Secret is deleted, or if
- * the operator dies before writing it.
- */
+/** Its length differs from that of the passwords that releases before 0.6.0 have derived. */
+export function createPassword(): string {
+  return randomBytes(24).toString("hex");
+}
+
+/** Returns true if whoever had the admin token at its creation can compute this password. */
+export function isDerived({ spec }: RaftUser, password: string): boolean {
+  return spec.authentication.passwordSecretName === undefined && /^[\da-f]{64}$/.test(password);
+}
+
+/** Returns the user's password, or null if the user has a certificate instead. */
 export function passwordOf(
   facts: UserFacts,
-  { record, token }: { readonly record: CredentialsRecord; readonly token: string },
+  record: CredentialsRecord,
+  newPassword: (record: CredentialsRecord) => string,
 ): string | null {
-  const { metadata, spec } = facts.user;
+  const { spec } = facts.user;
   if (spec.authentication.type !== "Password") {
     return null;
   }
@@ -84,10 +126,7 @@ export function passwordOf(
   }
   const secret = ownSecret(facts);
   const isCurrent = secret !== null && isDeepStrictEqual(recordIn(secret), record);
-  return (
-    (isCurrent ? passwordIn(secret.texts["password"]) : "") ||
-    createHmac("sha256", token).update(`${metadata.uid} ${record.validFrom}`).digest("hex")
-  );
+  return (isCurrent ? passwordIn(secret.texts["password"]) : "") || newPassword(record);
 }
 
 /** Returns how long the user's certificates are valid, within the maximum of its cluster. */

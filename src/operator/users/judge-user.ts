@@ -28,6 +28,7 @@ export interface UserVerdict {
     | "ClusterNotFound"
     | "ClusterPaused"
     | "ClusterClosed"
+    | "Suspended"
     | "NotAllowed"
     | "TooManyRetained"
     | "NotSupported"
@@ -176,6 +177,11 @@ export function whyClosed(
   ) {
     return null;
   }
+  return closedVerdict(user, cluster);
+}
+
+/** Returns null if the cluster is open. */
+export function closedVerdict(user: RaftUser, cluster: FoundCluster): UserVerdict | null {
   const closedAs = leaderOf(assignedPods(cluster.observation))?.node.closedAs;
   return closedAs === undefined
     ? null

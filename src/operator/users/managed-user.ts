@@ -1,4 +1,4 @@
-import type { RaftCluster } from "../crd/api-types.ts";
+import type { RaftCluster, RaftClusterSpec } from "../crd/api-types.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import { capLimits, type SpecLimits, toUserLimits } from "../crd/user-limits.ts";
 import type { ManagedUser } from "../facts/user-admin.ts";
@@ -18,16 +18,31 @@ const UNBOUNDED = Uint8Array.of(0);
 /**
  * Returns the quotas and rate limits that apply to a user: its own, or else the cluster's defaults.
  * For a tenant (a user confined to its own key prefix) from another namespace, they are capped by
- * `spec.auth.maxLimits`.
+ * `spec.auth.maxLimits`, and for any tenant by its entry in `spec.auth.tenants`.
  */
-export function limitsInForce(user: RaftUser, { spec: { auth } }: RaftCluster): SpecLimits {
+export function limitsInForce(user: RaftUser, cluster: RaftCluster): SpecLimits {
+  const { auth } = cluster.spec;
   const { access, limits } = user.spec;
   const asked = { ...auth?.defaultLimits, ...limits };
   if (access === "Tenant") {
-    return isGuest(user) ? capLimits(asked, auth?.maxLimits) : asked;
+    const ofAll = isGuest(user) ? auth?.maxLimits : undefined;
+    return capLimits(asked, { ...ofAll, ...ownersEntry(user, cluster)?.maxLimits });
   }
   const { storage: _ofTenants, ...others } = asked;
   return access === "Root" ? {} : others;
+}
+
+type OwnersEntry = NonNullable<NonNullable<RaftClusterSpec["auth"]>["tenants"]>[number];
+
+/** Returns what the cluster's owner has decided about this user, if it is a tenant. */
+export function ownersEntry(
+  { metadata, spec }: RaftUser,
+  cluster: RaftCluster,
+): OwnersEntry | undefined {
+  return cluster.spec.auth?.tenants?.find(
+    ({ namespace, name }) =>
+      spec.access === "Tenant" && namespace === metadata.namespace && name === metadata.name,
+  );
 }
 
 /** Converts a RaftUser to the user definition that is sent to its cluster. */

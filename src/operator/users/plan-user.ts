@@ -14,9 +14,11 @@ import {
   ownSecret,
   passwordIn,
   passwordOf,
-  recordOf,
+  isDerived,
+  recordAt,
 } from "./credentials.ts";
 import {
+  closedVerdict,
   reach,
   type ReachedFacts,
   signerOf,
@@ -29,7 +31,7 @@ import {
   whyTooManyRetained,
 } from "./judge-user.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
-import { limitsInForce, managedUserOf } from "./managed-user.ts";
+import { limitsInForce, managedUserOf, ownersEntry } from "./managed-user.ts";
 import {
   type CredentialsRecord,
   isGuest,
@@ -51,6 +53,12 @@ export type UserStep =
    */
   | { readonly kind: "record"; readonly fields: RaftUserStatus }
   | { readonly kind: "putUser"; readonly target: AdminTarget; readonly user: ManagedUser }
+  | {
+      readonly kind: "suspend";
+      readonly target: AdminTarget;
+      readonly keyPrefix: string;
+      readonly isSuspended: boolean;
+    }
   | { readonly kind: "writeSecret"; readonly secret: UserSecret }
   | { readonly kind: "issue"; readonly source: SecretSource; readonly ca: CertificateFiles }
   /**
@@ -80,6 +88,8 @@ export interface UserPlanContext {
    * to compare it.
    */
   readonly wasPut: (user: ManagedUser) => boolean;
+  /** Returns a random password, which stays the same until it is in the user's Secret. */
+  readonly newPassword: (record: CredentialsRecord) => string;
   /**
    * True if the RaftUser's namespace is being deleted, so that the operator is about to lose its
    * permissions there and cannot retry later.
@@ -92,6 +102,11 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
   const { user } = facts;
   if (user.metadata.deletionTimestamp !== undefined || context.isLastChance) {
     return planDeletion(facts, context);
+  }
+  // This comes first, so that a team cannot avoid its suspension by breaking its own RaftUser.
+  const suspension = planSuspension(facts);
+  if (suspension !== null) {
+    return suspension;
   }
   const obstacle =
     whyNotAllowed(facts) ?? whyNoPassword(facts) ?? whyCopyWaits(facts, context.nowMs);
@@ -111,7 +126,7 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
     return { kind: "addFinalizer" };
   }
   const { cluster } = reached.facts.cluster.observation;
-  const record = recordOf(facts, context.nowMs);
+  const { record, generationSince } = recordAt(reached.facts, context.nowMs);
   const clusterUID = cluster.metadata.uid;
   if (
     !isDeepStrictEqual(record, user.status?.credentials) ||
@@ -119,14 +134,31 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
   ) {
     const keyPrefix = keyPrefixOf(user);
     const names = { userName: userNameOf(user), ...(keyPrefix === null ? {} : { keyPrefix }) };
-    return { kind: "record", fields: { ...names, clusterUID, credentials: record } };
+    const since = generationSince === undefined ? {} : { generationSince };
+    return { kind: "record", fields: { ...names, ...since, clusterUID, credentials: record } };
   }
   const { target, stored } = reached.facts.leader;
-  const password = passwordOf(facts, { record, token: target.token });
+  const password = passwordOf(facts, record, context.newPassword);
   const managed = managedUserOf(user, { cluster, record, password, command: facts.changeCommand });
   return stored.exists && context.wasPut(managed)
     ? planSecret(reached.facts, { record, password, nowMs: context.nowMs })
     : { kind: "putUser", target, user: managed };
+}
+
+/** While the whole cluster or the tenant is closed for another reason, the suspension waits. */
+function planSuspension(facts: UserFacts): UserStep | null {
+  const reached = reach(facts);
+  if (reached.kind === "blocked") {
+    return null;
+  }
+  const { user, cluster, leader } = reached.facts;
+  const { keyPrefix, closedAs } = leader.stored;
+  const isSuspended = ownersEntry(user, cluster.observation.cluster)?.suspend === true;
+  const isDue = closedAs === (isSuspended ? undefined : "suspended");
+  const isOpen = leaderOf(assignedPods(cluster.observation))?.node.closedAs === undefined;
+  return keyPrefix !== undefined && isDue && isOpen
+    ? { kind: "suspend", target: leader.target, keyPrefix, isSuspended }
+    : null;
 }
 
 /**
@@ -136,8 +168,9 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
  */
 export function planWhileClosed(
   facts: UserFacts,
-  { closed, nowMs }: { readonly closed: UserVerdict; readonly nowMs: number },
+  context: Pick<UserPlanContext, "nowMs" | "newPassword"> & { readonly closed: UserVerdict },
 ): UserStep {
+  const { closed, nowMs, newPassword } = context;
   const reached = reach(facts);
   if (reached.kind === "blocked") {
     return report(closed);
@@ -155,10 +188,10 @@ export function planWhileClosed(
   if (isGuest(user) && leader.stored.keyPrefix !== keyPrefixOf(user)) {
     return report(closedAnd("the Secret is created once the mirror has copied this tenant"));
   }
-  const record = recordOf(facts, nowMs);
-  const password = passwordOf(facts, { record, token: leader.target.token });
+  const { record } = recordAt(reached.facts, nowMs);
+  const password = passwordOf(facts, record, newPassword);
   const step = planSecret(reached.facts, { record, password, nowMs });
-  return step.kind === "report" && ["Ready", "Waiting"].includes(step.verdict.reason)
+  return step.kind === "report" && ["Ready", "Waiting", "Suspended"].includes(step.verdict.reason)
     ? { ...step, verdict: closedAnd(step.verdict.message) }
     : step;
 }
@@ -226,7 +259,9 @@ function planSecret(
       : { kind: "writeSecret", secret: wanted };
   };
   if (password !== null) {
-    return keep({ password }, {});
+    const hasDerivedPassword = isDerived(user, password);
+    const isKnown = hasDerivedPassword === (user.status?.hasDerivedPassword ?? false);
+    return keep({ password }, isKnown ? {} : { hasDerivedPassword });
   }
   const signer = signerOf(facts);
   if (signer.kind === "blocked") {
@@ -236,7 +271,8 @@ function planSecret(
   const lifeMs = certificateLifeMs(user, cluster.observation.cluster);
   const kept = keptCertificate(facts, { ca, record, nowMs, lifeMs });
   if (kept !== null) {
-    return keep(kept, { certificateExpiresAt: rfc3339(kept.leaf.notAfterMs) });
+    const cleared = user.status?.hasDerivedPassword === true ? { hasDerivedPassword: false } : {};
+    return keep(kept, { certificateExpiresAt: rfc3339(kept.leaf.notAfterMs), ...cleared });
   }
   const distrust = whyNotTrusted(cluster.observation, ca);
   return distrust === null ? { kind: "issue", source, ca } : report(distrust);
@@ -251,16 +287,19 @@ function reportInForce(facts: ReachedFacts, fields: RaftUserStatus): UserStep {
   const capped = Object.entries(user.spec.limits ?? {}).flatMap(([name, value]) =>
     Object.entries(limits).some((limit) => isDeepStrictEqual(limit, [name, value])) ? [] : [name],
   );
-  const note =
-    capped.length === 0 ? "" : `; spec.auth.maxLimits of the cluster lowers ${capped.join(", ")}`;
+  const isNamed = ownersEntry(user, cluster.observation.cluster)?.maxLimits !== undefined;
+  const cap = isNamed ? "spec.auth.tenants" : "spec.auth.maxLimits";
+  const note = capped.length === 0 ? "" : `; ${cap} of the cluster lowers ${capped.join(", ")}`;
   const warning = passwordWarning(facts);
   const message = `the credentials are in ${facts.secretPlace}${note}${lifetimeNote(facts)}`;
   return {
     kind: "report",
-    verdict: whyNotIsolated(facts) ?? {
-      reason: "Ready",
-      message: warning === null ? message : `${message}; warning: ${warning}`,
-    },
+    verdict: whyStandby(facts) ??
+      whySuspended(facts) ??
+      whyNotIsolated(facts) ?? {
+        reason: "Ready",
+        message: warning === null ? message : `${message}; warning: ${warning}`,
+      },
     ...(warning === null ? {} : { warning }),
     fields: {
       ...fields,
@@ -270,6 +309,27 @@ function reportInForce(facts: ReachedFacts, fields: RaftUserStatus): UserStep {
       ...(rotationID === null ? {} : { rotationID }),
     },
   };
+}
+
+/** A standby that shares its primary's credentials refuses nothing, because no user changes. */
+function whyStandby({ user, cluster }: ReachedFacts): UserVerdict | null {
+  const { observation } = cluster;
+  const isShared = observation.cluster.spec.tls?.client?.otherSiteSecretName !== undefined;
+  const isTarget = leaderOf(assignedPods(observation))?.node.closedAs === "target";
+  return isShared && isTarget ? closedVerdict(user, cluster) : null;
+}
+
+function whySuspended({ user, cluster, leader }: ReachedFacts): UserVerdict | null {
+  if (ownersEntry(user, cluster.observation.cluster)?.suspend !== true) {
+    return null;
+  }
+  return leader.stored.closedAs === "suspended"
+    ? {
+        reason: "Suspended",
+        message:
+          "the cluster's owner has suspended this tenant in spec.auth.tenants; its keys are kept",
+      }
+    : { reason: "Waiting", message: "the tenant will be suspended as soon as it is open" };
 }
 
 /** Invisible characters stay in the password, because its clients may already be sending them. */

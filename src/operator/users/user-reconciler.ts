@@ -12,10 +12,10 @@ import type { UserOutcome } from "../facts/restore-host.ts";
 import type { ManagedUser } from "../facts/user-admin.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { usersEpoch } from "./managed-user.ts";
-import { certificateLifeMs, issueCertificate } from "./credentials.ts";
+import { certificateLifeMs, createPassword, issueCertificate } from "./credentials.ts";
 import { type UserVerdict, whyClosed } from "./judge-user.ts";
 import { CALL_DEADLINE_MS, lookAtUser, type LookDependencies } from "./look-at-user.ts";
-import { planUser, planWhileClosed, type UserStep } from "./plan-user.ts";
+import { planUser, planWhileClosed, type UserPlanContext, type UserStep } from "./plan-user.ts";
 import { clusterKeyOf, keyPrefixOf, type RaftUser, userNameOf } from "./raft-user.ts";
 import type { UserFacts } from "./user-facts.ts";
 import { buildUserSecret } from "./user-secret.ts";
@@ -78,6 +78,12 @@ export class UserReconciler implements Reconciler {
     { readonly id: string | undefined; readonly isRefused: boolean }
   >();
 
+  /**
+   * The passwords that are not in their Secrets yet. If one is lost, the cluster merely gets
+   * another, and no client has ever seen the first.
+   */
+  readonly #passwords = new Map<string, { readonly of: string; readonly password: string }>();
+
   constructor(dependencies: UserReconcilerDependencies) {
     this.#dependencies = dependencies;
   }
@@ -98,6 +104,7 @@ export class UserReconciler implements Reconciler {
       if (user === null) {
         this.#put.delete(keyText(key));
         this.#handled.delete(keyText(key));
+        this.#passwords.delete(keyText(key));
         return { requeueAfterMs: null };
       }
       const last = await this.#advance(user, signal).catch(reportRefusal);
@@ -147,8 +154,8 @@ export class UserReconciler implements Reconciler {
       last?.kind === "report" &&
       last.verdict.reason === "ClusterClosed"
     ) {
-      const nowMs = this.#dependencies.nowMs();
-      last = await take(planWhileClosed(facts, { closed: last.verdict, nowMs }));
+      const [nowMs, newPassword] = [this.#dependencies.nowMs(), this.#passwordsOf(user)];
+      last = await take(planWhileClosed(facts, { closed: last.verdict, nowMs, newPassword }));
     }
     const reason = last?.kind === "report" ? last.verdict.reason : "Waiting";
     if (facts.cluster.kind === "found" && !isPassing(reason) && reason !== "ClusterPaused") {
@@ -164,7 +171,18 @@ export class UserReconciler implements Reconciler {
     const last = this.#put.get(keyText(facts.user.metadata));
     const wasPut = (user: ManagedUser): boolean =>
       last?.digest === digestOf(facts, user) && nowMs - last.atMs < PUT_EVERY_MS;
-    return planUser(facts, { nowMs, wasPut, isLastChance });
+    const newPassword = this.#passwordsOf(facts.user);
+    return planUser(facts, { nowMs, wasPut, newPassword, isLastChance });
+  }
+
+  #passwordsOf({ metadata }: RaftUser): UserPlanContext["newPassword"] {
+    return ({ generation, validFrom }) => {
+      const of = `${metadata.uid} ${generation} ${validFrom}`;
+      const known = this.#passwords.get(keyText(metadata));
+      const password = known?.of === of ? known.password : createPassword();
+      this.#passwords.set(keyText(metadata), { of, password });
+      return password;
+    };
   }
 
   /**
@@ -186,7 +204,7 @@ export class UserReconciler implements Reconciler {
   }
 
   async #act(facts: UserFacts, step: Change, signal: AbortSignal): Promise<void> {
-    const { host, nowMs, logger } = this.#dependencies;
+    const { host, users, nowMs, logger } = this.#dependencies;
     const { user } = facts;
     switch (step.kind) {
       case "addFinalizer":
@@ -196,7 +214,13 @@ export class UserReconciler implements Reconciler {
       case "putUser":
         return await this.#putUser(facts, step, signal);
       case "writeSecret":
-        return await host.writeSecret(facts, step.secret, signal);
+        await host.writeSecret(facts, step.secret, signal);
+        return void this.#passwords.delete(keyText(user.metadata));
+      case "suspend": {
+        const { target, keyPrefix, isSuspended } = step;
+        const options = { deadlineMs: CALL_DEADLINE_MS, signal };
+        return await users.suspendTenant(target, { keyPrefix, isSuspended }, options);
+      }
       case "issue": {
         const { source, ca } = step;
         const lifeMs = certificateLifeMs(user, source.cluster.observation.cluster);

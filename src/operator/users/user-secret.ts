@@ -1,4 +1,5 @@
 import { createPrivateKey } from "node:crypto";
+import { trustedAtBothSites } from "../../tls/certificate-folder.ts";
 import type { KeyPair } from "../cluster-certificates/issue.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { type CredentialsRecord, type RaftUser, userNameOf } from "./raft-user.ts";
@@ -16,7 +17,9 @@ export interface SecretSource {
 
 /** Returns the CAs with which clients verify the members, or null if clients cannot use TLS. */
 export function trustedByClients({ cluster, certificates }: ClusterObservation): string | null {
-  return cluster.spec.tls?.client?.mode === "Off" ? null : (certificates?.trusted ?? null);
+  return cluster.spec.tls?.client?.mode === "Off" || !certificates
+    ? null
+    : trustedAtBothSites(certificates);
 }
 
 export function buildUserSecret(source: SecretSource, login: Login): UserSecret {

@@ -73,7 +73,7 @@ export function eventOf(
       message: warning,
     };
   }
-  const isExpected = reason === "Ready" || reason === "ClusterClosed";
+  const isExpected = reason === "Ready" || reason === "ClusterClosed" || reason === "Suspended";
   return isPassing(reason) || status?.conditions?.[0]?.reason === reason
     ? null
     : {

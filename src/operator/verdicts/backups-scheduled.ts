@@ -1,6 +1,6 @@
 import { nextTrialTime, scheduleProblem } from "../crd/backup-schedule.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import { BACKUPS_WAIT } from "../crd/closed-cluster.ts";
+import { BACKUPS_WAIT, backupsWait } from "../crd/closed-cluster.ts";
 import { closedNow } from "./closed.ts";
 import { no, yes, type VerdictOf } from "./verdict.ts";
 
@@ -30,7 +30,7 @@ export function backupsVerdict(
   if (trial !== null && "problem" in trial) {
     return no("InvalidSchedule", `backups are made, but no trial restore runs: ${trial.problem}`);
   }
-  if (!backup.suspend && closedNow(observation) === "target") {
+  if (!backup.suspend && backupsWait(cluster, closedNow(observation))) {
     return no("ClusterClosed", BACKUPS_WAIT);
   }
   return backup.suspend

@@ -22,6 +22,7 @@ import { usersDeclaredVerdict } from "./users-declared.ts";
 import { type ConditionFacts, conditionOf, no, unknown, yes, type VerdictOf } from "./verdict.ts";
 import { otherClassVerdict, volumeChangeVerdict } from "./volume-change.ts";
 import { volumeGrowth } from "./volume-growth.ts";
+import { formatLimitedVerdict } from "./format-limited.ts";
 
 /**
  * What each status condition would say at this moment, before short-lived states are filtered out.
@@ -46,6 +47,7 @@ type OptionalType =
   | "StorageLimited"
   | "ZonesBalanced"
   | "DeletionProtected"
+  | "FormatLimited"
   | "CredentialsRotated"
   | "BackupsScheduled";
 
@@ -78,6 +80,7 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
     StorageLimited: storageLimitedVerdict(observation),
     ZonesBalanced: zonesBalancedVerdict(facts),
     DeletionProtected: deletionProtectedVerdict(observation),
+    FormatLimited: formatLimitedVerdict(observation),
     CredentialsRotated: credentialsRotatedVerdict(observation.cluster),
     BackupsScheduled: backupsVerdict(observation, nowMs),
   };
@@ -125,6 +128,7 @@ export function reportConditions(
     ["StorageLimited", verdicts.StorageLimited],
     ["ZonesBalanced", verdicts.ZonesBalanced],
     ["DeletionProtected", verdicts.DeletionProtected],
+    ["FormatLimited", verdicts.FormatLimited],
     ["CredentialsRotated", verdicts.CredentialsRotated],
     ["BackupsScheduled", verdicts.BackupsScheduled],
   ];

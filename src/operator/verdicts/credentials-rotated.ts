@@ -1,5 +1,5 @@
 import type { RaftCluster } from "../crd/api-types.ts";
-import { unfinishedCredentials } from "../crd/rotation.ts";
+import { activeRotation, unfinishedCredentials } from "../crd/rotation.ts";
 import { no, type VerdictOf, yes } from "./verdict.ts";
 
 /** Computes the condition CredentialsRotated, which a cluster has from its first rotation on. */
@@ -12,6 +12,14 @@ export function credentialsRotatedVerdict(
   }
   const { phase, credentials, message } = status.rotation;
   const text = `rotation of ${credentials.join(", ")}: ${message}`;
+  const { cause, continuesAt } = status.rotation;
+  if (cause !== undefined && activeRotation(cluster) !== null && phase !== "Revoking") {
+    const deadline = continuesAt === undefined ? "" : `, and continues by itself at ${continuesAt}`;
+    return no(
+      "CaReplaced",
+      `${cause}, so a rotation is in its phase ${phase}${deadline}: ${message}`,
+    );
+  }
   if (phase !== "Complete") {
     return no(phase, text);
   }

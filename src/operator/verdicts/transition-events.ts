@@ -23,6 +23,7 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
   "StorageLimited",
   "UsersDeclared",
   "DeletionProtected",
+  "FormatLimited",
   "BackupsScheduled",
   "CertificatesLoaded",
 ]);
@@ -56,7 +57,7 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
  * They cause a warning event even if the condition is new.
  */
 const NEEDS_ACTION =
-  /^Certificate|^AuthModeRefused$|^AuthNotEnforced$|^KeyValueOnly$|^AnonymousClients$|^UsersWithoutRaftUser$|^UsersWithoutStorageLimit$|^MajorityInOneZone$|^ProtectionNotEnforced$|^InvalidSchedule$|^BackupsNotSupported$/;
+  /^Certificate|^FormatLimit|^AuthModeRefused$|^AuthNotEnforced$|^KeyValueOnly$|^AnonymousClients$|^UsersWithoutRaftUser$|^UsersWithoutStorageLimit$|^MajorityInOneZone$|^ProtectionNotEnforced$|^InvalidSchedule$|^BackupsNotSupported$/;
 
 /**
  * Returns the events that report the differences between the resource's current status and the next

@@ -109,8 +109,8 @@ export class Application implements ApplicationPort {
    * while this member does not know the time, or cannot describe that version.
    */
   encodeSwitch(rules: RulesVersions, version: number): Uint8Array | null {
-    const { knownByAll } = this.#dependencies.node.status().formats;
-    if (this.rows !== null && knownByAll >= FORMAT_VERSION_CHECKS) {
+    const { usable } = this.#dependencies.node.status().formats;
+    if (this.rows !== null && usable >= FORMAT_VERSION_CHECKS) {
       // A switch carries the limit and the indexes of its version, which a later module lacks.
       const hasChecks = this.hasChecks() || this.#hasIndexes();
       return version < rules.known ? null : this.#stampSwitch(rules, { version, hasChecks });
@@ -118,7 +118,7 @@ export class Application implements ApplicationPort {
     if (this.#hasIndexes()) {
       return null;
     }
-    return this.rows !== null && knownByAll >= FORMAT_VERSION_STAMPS
+    return this.rows !== null && usable >= FORMAT_VERSION_STAMPS
       ? this.#stampSwitch(rules, { version, hasChecks: this.hasChecks() })
       : rules.switchTo(version);
   }
@@ -174,7 +174,7 @@ export class Application implements ApplicationPort {
       member.nodeId === nodeId ? rules.known : (knownBy(member.nodeId) ?? absent),
     );
     const shared = Math.max(rules.used(), Math.min(rules.known, ...known));
-    const allHaveChecks = formats.knownByAll >= FORMAT_VERSION_CHECKS;
+    const allHaveChecks = formats.usable >= FORMAT_VERSION_CHECKS;
     const version = shared < rules.known && allHaveChecks ? rules.used() : shared;
     const isNew = this.#hasFounded && allHaveChecks;
     const hasChecks = isNew || this.hasChecks() || (version === rules.known && this.#hasIndexes());
@@ -201,10 +201,10 @@ export class Application implements ApplicationPort {
     const { node, clock } = this.#dependencies;
     const endMs = clock.now() + FOUNDERS_WAIT_MS;
     for (;;) {
-      const { known, knownByAll } = node.status().formats;
-      const isKnown = knownByAll >= FORMAT_VERSION_STAMPS || ![...known.values()].includes(null);
+      const { known, usable } = node.status().formats;
+      const isKnown = usable >= FORMAT_VERSION_STAMPS || ![...known.values()].includes(null);
       if (isKnown || clock.now() >= endMs) {
-        return knownByAll >= FORMAT_VERSION_STAMPS;
+        return usable >= FORMAT_VERSION_STAMPS;
       }
       await new Promise<void>((resolve) => void clock.after(FOUNDERS_POLL_MS, resolve));
     }
@@ -229,7 +229,7 @@ export class Application implements ApplicationPort {
       formatUsed() >= FORMAT_VERSION_STAMPS ||
       this.#isFounder ||
       this.rows?.needsStamps === true ||
-      (caller !== null && node.status().formats.knownByAll >= FORMAT_VERSION_STAMPS)
+      (caller !== null && node.status().formats.usable >= FORMAT_VERSION_STAMPS)
     );
   }
 

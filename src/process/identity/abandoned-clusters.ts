@@ -150,6 +150,11 @@ export class AbandonedClusters {
     await this.#store();
   }
 
+  /** The mounted list is left out, because its Secret may outlive a cluster and its volumes. */
+  get earlier(): readonly string[] {
+    return [...new Set([...this.#notes.told, ...this.#notes.left])];
+  }
+
   get givenUp(): readonly string[] {
     return this.#notes.givenUp;
   }

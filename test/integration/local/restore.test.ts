@@ -4,6 +4,9 @@ import { expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
 import { MirrorSide } from "../mirror/mirror-stage.ts";
+import { SecretClient } from "../../support/secret-client.ts";
+import { etcdClusterId } from "../../../src/api/response-header.ts";
+import { SPACES } from "../../../src/gen/methods.ts";
 
 const CLUSTER = `  replicas: 1
   resources: { limits: { memory: 256Mi } }
@@ -87,6 +90,11 @@ it("restores a local cluster in place, and brings no revoked access back", async
     replacedClusterID: before.resource.status?.clusterID,
     revision: expect.toSatisfy((revision: number) => revision > 1_000_000_000),
   });
+  const token = (await readFile(join(after.folder, "admin-token"), "utf8")).trim();
+  using root = new SecretClient(after.endpoint, { token });
+  expect((await root.call(SPACES.Describe, {})).earlierClusterIds).toEqual([
+    etcdClusterId(before.resource.status?.clusterID ?? ""),
+  ]);
   expect(await volumes()).toEqual(["0", expect.stringMatching(/^kept-0-/)]);
   expect((await readdir(before.folder)).filter((name) => name.startsWith("restore-"))).toEqual([]);
 

@@ -8,16 +8,14 @@ async function node(...given: readonly string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, given, options)).stdout;
 }
 
-it.each(["samples", "test/suites/package/programs/released"])(
-  "the coordinator in %s passes its own unit tests, with the built package",
-  async (folder) => {
-    const file = `${folder}/coordinator/coordinator.test.ts`;
+it.each([
+  "samples/coordinator/coordinator.test.ts",
+  "test/suites/package/programs/released/coordinator/tests.ts",
+])("the coordinator passes its own unit tests in %s, with the built package", async (file) => {
+  const output = await node("--import=tsx", "--test-reporter=tap", file);
 
-    const output = await node("--import=tsx", "--test-reporter=tap", file);
-
-    expect(output).toMatch(/^# pass 5\n# fail 0$/m);
-  },
-);
+  expect(output).toMatch(/^# pass 5\n# fail 0$/m);
+});
 
 it.each([
   ["raftcluster/client", false],

@@ -28,7 +28,7 @@ async function restore(path: string): Promise<UserClient> {
 }
 
 describe("a closed standby", () => {
-  it("is saved to files that restore to open clusters, but not to a folder", async () => {
+  it("is saved to files that restore to open clusters, and to a folder only on request", async () => {
     const [east, west] = await Promise.all([MirrorSide.start(true), MirrorSide.start(true)]);
     const tenant = await east.shared.add({ name: "t" });
     await tenant.put("leased", "1", await tenant.grant(5));
@@ -42,6 +42,9 @@ describe("a closed standby", () => {
     expect((await west.run("snapshot", "save", `${west.folder}/backups/`)).stderr).toContain(
       "name a file instead of a folder",
     );
+    const folder = `${west.folder}/standby/`;
+    expect(await west.run("snapshot", "save", folder, "--standby")).toMatchObject({ code: 0 });
+    expect(await recordsOf(await restore(folder))).toEqual(await recordsOf(east.shared.root));
     const restored = await restore(whole);
     expect(await recordsOf(restored)).toEqual(await recordsOf(east.shared.root));
     await restored.put("open", "");
@@ -71,8 +74,12 @@ describe("a closed standby", () => {
     const refused = { stderr: expect.stringContaining("the mirror is in the middle of a copy") };
 
     await copy(0, { isComplete: false, through: 5 });
-    const ends = [standby.run("snapshot", "save", path), standby.run("tenant", "save", "t", path)];
-    expect(await Promise.all(ends)).toMatchObject([refused, refused]);
+    const ends = [
+      standby.run("snapshot", "save", path),
+      standby.run("snapshot", "save", `${path}s/`, "--standby"),
+      standby.run("tenant", "save", "t", path),
+    ];
+    expect(await Promise.all(ends)).toMatchObject([refused, refused, refused]);
     await copy(1, { isComplete: true, through: 0 });
     expect(await standby.run("snapshot", "save", path, "--serializable")).toMatchObject(refused);
     expect(existsSync(path)).toBe(false);

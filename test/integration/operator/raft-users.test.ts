@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createCopy } from "../../support/copied-resource.ts";
-import { AUTH } from "../../../src/gen/methods.ts";
+import { AUTH, KV, LEASE } from "../../../src/gen/methods.ts";
 import { issueLeaf } from "../../../src/operator/cluster-certificates/issue.ts";
 import { eventually } from "../../support/eventually.ts";
 import { closeAsStandby, openStandby } from "../../support/whole-gate.ts";
@@ -161,9 +161,11 @@ describe("a RaftUser", () => {
   });
 
   it.each(BOTH_KINDS)(
-    "keeps its %s when a Secret is pruned, and loses it to revocation",
+    "still accepts its %s when a Secret is pruned, and loses it to revocation",
     async (kind, spec) => {
       const world = await UserWorld.start(node);
+      // The node's clock ends the day for which the earlier password still works.
+      world.nowMs = kind === "password" ? Date.now() : world.nowMs;
       const path = `default/pruned-${kind}`;
       await world.create(path, spec);
       const first = world.secret(path);
@@ -616,5 +618,104 @@ describe("a RaftUser of another namespace", () => {
     expect(status.limits).toEqual({ storage: "64Ki", watches: 10, callsPerSecond: 1000 });
     expect(status.storedBytes).toBeGreaterThan(40_000);
     expect(status.conditions?.[0]?.message).toContain("maxLimits of the cluster lowers storage");
+  });
+});
+
+describe("the owner's entry for one tenant", () => {
+  const decide = (world: UserWorld, ...tenants: readonly object[]): void =>
+    void world.server.change("raftclusters", "demo", { spec: { auth: { tenants } } });
+
+  it("caps its limits, whatever it asks for, and can raise them above the cap of all", async () => {
+    const world = await UserWorld.start(node, {
+      namespaceSelector: {},
+      maxLimits: { watches: 20 },
+    });
+    const maxLimits = { storage: "64Ki", watches: 50 };
+    decide(world, { namespace: "team", name: "capped", maxLimits });
+    const limits = { storage: "1Ti", watches: 100 };
+    await world.create("team/capped", { limits });
+    await world.create("other/capped", { limits });
+
+    expect(world.status("team/capped").limits).toEqual(maxLimits);
+    expect(world.status("other/capped").limits).toEqual({ storage: "1Ti", watches: 20 });
+    const [client, value] = [world.client("team/capped"), "x".repeat(40_000)];
+    await eventually(async () => expect(await client.put("a", value)).toContain("space exceeded"));
+  });
+
+  it("suspends it whatever its team does, and keeps its keys and leases", async () => {
+    const world = await UserWorld.start(node, { namespaceSelector: {} });
+    const path = "team/suspended";
+    await world.create(path);
+    await world.create("team/neighbour");
+    const [client, neighbour] = [world.client(path), world.client("team/neighbour")];
+    const leaseKey = async (owner: typeof client, TTL: number): Promise<void> => {
+      const { ID: lease } = await owner.call(LEASE.LeaseGrant, { TTL });
+      await owner.call(KV.Put, { key: Buffer.from("leased"), lease });
+    };
+    await leaseKey(client, 3600);
+    decide(world, { namespace: "team", name: "suspended", suspend: true });
+    const broken = { authentication: { type: "Password", passwordSecretName: "missing" } };
+    await world.change(path, broken);
+
+    expect(await client.put("a")).toContain("owner has suspended this tenant");
+    await expect(client.keys()).rejects.toThrow("suspended");
+    expect(await neighbour.put("a")).toBe("OK");
+    await world.delete(path);
+    world.remove("secrets", path);
+    expect(await world.create(path)).toBe("Suspended");
+    expect(await world.client(path).put("a")).toContain("suspended");
+
+    decide(world);
+    expect(await world.reconcile(path)).toBe("Ready");
+    expect(await world.client(path).keys()).toEqual(["leased"]);
+  });
+});
+
+describe("a generated password", () => {
+  it("is random, while one that an earlier release has derived is kept and marked", async () => {
+    const world = await UserWorld.start(node);
+    const path = "default/derived";
+    await world.create(path, PASSWORD);
+    const first = world.secret(path)["password"];
+    world.remove("secrets", path);
+    await world.reconcile(path);
+    expect(world.secret(path)["password"]).not.toBe(first);
+    expect(world.status(path).hasDerivedPassword).toBeUndefined();
+
+    const password = "0123456789abcdef".repeat(4);
+    world.patch("secrets", path, { data: encode({ password }) });
+    await world.reconcile(path);
+    expect(world.secret(path)["password"]).toBe(password);
+    expect(world.status(path).hasDerivedPassword).toBe(true);
+    expect(await world.client(path).put("a")).toBe("OK");
+
+    await world.change(path, { authentication: { generation: 2 } });
+    expect(world.status(path).hasDerivedPassword).toBe(false);
+  });
+});
+
+describe("a standby that accepts its primary's users", () => {
+  it("accepts a certificate from before its own RaftUser, but no revoked one", async () => {
+    await using own = await startSharedNode();
+    const primary = await UserWorld.start(own);
+    await primary.create("default/owner", { access: "Root" });
+    await primary.create("default/app");
+    const revoked = primary.secret("default/app");
+    const second = { authentication: { generation: 2 } };
+    await primary.change("default/app", second);
+    await closeAsStandby(primary.client("default/owner"));
+    const standby = await UserWorld.start(own);
+    const tls = { client: { otherSiteSecretName: "primary" } };
+    standby.server.change("raftclusters", "demo", { spec: { tls } });
+    standby.nowMs += DAY_MS;
+    expect(await standby.create("default/app", second)).toBe("ClusterClosed");
+
+    await openStandby(primary.client("default/owner"));
+    expect(await standby.reconcile("default/app")).toBe("Ready");
+
+    expect(await primary.client("default/app").put("a")).toBe("OK");
+    expect(await primary.client(revoked).put("a")).not.toBe("OK");
+    await standby.change("default/app", { authentication: { generation: 3 } });
+    expect(await primary.client("default/app").put("a")).not.toBe("OK");
   });
 });

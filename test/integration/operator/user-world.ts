@@ -304,6 +304,7 @@ export class UserWorld {
         await real.putUser(this.#target(target), put, PATIENT);
         this.aroundPut();
       },
+      suspendTenant: (target, wish) => real.suspendTenant(this.#target(target), wish, PATIENT),
       deleteUser: (target, name) => real.deleteUser(this.#target(target), name, PATIENT),
       deleteKeys: (target, prefix) => real.deleteKeys(this.#target(target), prefix, PATIENT),
     };

@@ -20,6 +20,7 @@ export const ONLY_IN_RULE_TESTS: readonly string[] = [
   "RaftTimersFailed",
   "RaftIndexFailed",
   "RaftHistoryCompactedEarly",
+  "RaftCaReplaced",
 ];
 
 /** Each fault has a cluster of its own. */

@@ -217,3 +217,14 @@ tests:
           - { labels: '{raftcluster="small"}', value: 1 }
       - <<: *early
         eval_time: 75m
+  - interval: 1m
+    input_series:
+      - series: raft_operator_cluster_condition{raftcluster="lost", condition="CredentialsRotated", status="False", reason="CaReplaced"}
+        values: 1+0x5
+      - series: raft_operator_cluster_condition{raftcluster="planned", condition="CredentialsRotated", status="False", reason="WaitingForClients"}
+        values: 1+0x5
+    promql_expr_test:
+      - expr: count by (raftcluster) (ALERTS{alertname="RaftCaReplaced", alertstate="firing"})
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{raftcluster="lost"}', value: 1 }

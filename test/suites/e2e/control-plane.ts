@@ -1,6 +1,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { listAt, textAt } from "../../../src/utils/json.ts";
 import { findKubeApiServer, type KubeApiServer } from "../../support/kube-apiserver.ts";
+import { AcknowledgedWrites } from "./acknowledged-writes.ts";
 import { killedOnDispose } from "./command.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
 
@@ -37,4 +39,26 @@ export async function startControllers(
   });
   await once(child, "spawn");
   return killedOnDispose(child);
+}
+
+export const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
+
+export function createConfigMaps(server: KubeApiServer): AcknowledgedWrites {
+  let lastVersion = 0;
+  return new AcknowledgedWrites(async (name) => {
+    const { status, body } = await server.call("POST", CONFIG_MAPS, { metadata: { name } });
+    if (status === 201) {
+      const version = Number(textAt(JSON.parse(body), "metadata", "resourceVersion"));
+      check(version > lastVersion, `the resourceVersion went from ${lastVersion} to ${version}`);
+      lastVersion = version;
+    }
+    return status === 201;
+  });
+}
+
+export async function namesAt(server: KubeApiServer, path: string): Promise<readonly string[]> {
+  const { body } = await server.call("GET", path);
+  return listAt(JSON.parse(body), "items").flatMap(
+    (item) => textAt(item, "metadata", "name") ?? [],
+  );
 }

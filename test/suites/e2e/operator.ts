@@ -64,8 +64,11 @@ export class Operator {
    * Puts another version in its place: that version's chart, with that version's image. `helm`
    * upgrades it again.
    */
-  async helmVersion(version: { readonly root: string; readonly image: string }): Promise<void> {
-    await this.#upgrade(this.#release, {}, version);
+  async helmVersion(
+    version: { readonly root: string; readonly image: string },
+    values: Readonly<Record<string, string>> = {},
+  ): Promise<void> {
+    await this.#upgrade(this.#release, values, version);
     this.#installed = "helm";
   }
 

@@ -33,6 +33,7 @@ import { MEMORY_RESIZE } from "./scenarios/memory-resize.ts";
 import { MIRROR_CRASHES } from "./scenarios/mirror-crashes.ts";
 import { MIRROR_MIGRATION } from "./scenarios/mirror-migration.ts";
 import { MIRROR_MISTAKES } from "./scenarios/mirror-mistakes.ts";
+import { MIRROR_OUTAGE } from "./scenarios/mirror-outage.ts";
 import { MIRROR_STANDBY } from "./scenarios/mirror-standby.ts";
 import { MIRROR_TENANT } from "./scenarios/mirror-tenant.ts";
 import { MUTE_FOLLOWER } from "./scenarios/mute-follower.ts";
@@ -131,7 +132,14 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
   ],
   zones: [...ZONE_SCENARIOS, ...OTHER_REPLACEMENTS],
   access: [TLS, USERS, TENANTS, TENANT_REVOCATION, CREDENTIAL_ROTATION, TENANT_BACKUPS],
-  mirrors: [MIRROR_MIGRATION, MIRROR_STANDBY, MIRROR_TENANT, MIRROR_MISTAKES, MIRROR_CRASHES],
+  mirrors: [
+    MIRROR_MIGRATION,
+    MIRROR_STANDBY,
+    MIRROR_OUTAGE,
+    MIRROR_TENANT,
+    MIRROR_MISTAKES,
+    MIRROR_CRASHES,
+  ],
   backups: [
     WHOLE_LIFE,
     S3_BACKUPS,

@@ -11,7 +11,12 @@ function releasesFor(...states: readonly (readonly (number | null)[] | null)[]):
   const releases = new ReleaseOfAll(() =>
     known === null
       ? null
-      : { used: 1, knownByAll: 1, known: new Map(known.map((version, at) => [at + 1, version])) },
+      : {
+          used: 1,
+          knownByAll: 1,
+          usable: 1,
+          known: new Map(known.map((version, at) => [at + 1, version])),
+        },
   );
   return states.map((state) => {
     known = state;

@@ -17,6 +17,7 @@ const FIELDS: Readonly<Record<string, string>> = {
   "election-ticks": "raft.electionTicks",
   "heartbeat-ticks": "raft.heartbeatTicks",
   "log-level": "logLevel",
+  "max-format-version": "maxFormatVersion",
   "memory-limit-mb": "resources.limits",
   "disk-limit-mb": "storage.size",
   "connections-max": "connectionsMax",

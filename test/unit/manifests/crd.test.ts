@@ -127,6 +127,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
   deletionProtection: true,
   paused: false,
   suspend: false,
+  maxFormatVersion: 17,
   backup: {
     schedule: "0 3 * * *",
     timeZone: "UTC",
@@ -138,6 +139,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
     retries: 1,
     continuous: { days: 1 },
     trialRestore: "0 5 * * 0",
+    whileStandby: true,
     suspend: false,
   },
   auth: {
@@ -146,11 +148,17 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
     namespaceSelector: SELECTOR,
     defaultLimits: LIMITS,
     maxLimits: LIMITS,
+    tenants: [{ namespace: "x", name: "x", maxLimits: LIMITS, suspend: true }],
     maxCertificateDays: 1,
     maxRetained: 1,
   },
   tls: {
-    client: { mode: "Require", certificates: "Require", authoritySecretName: "x" },
+    client: {
+      mode: "Require",
+      certificates: "Require",
+      authoritySecretName: "x",
+      otherSiteSecretName: "x",
+    },
     peers: { enabled: true },
     secretName: "x",
     additionalNames: ["db.example.com"],
@@ -321,6 +329,8 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
     phase: "Trusting",
     since: "2026-01-01T00:00:00Z",
     message: "waiting",
+    cause: "x",
+    continuesAt: "2026-01-01T00:00:00Z",
   },
   restore: {
     id: "a1",
@@ -371,7 +381,11 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
     startedAt: "x",
   },
   supportsStartOrdinal: true,
-  abandoned: { clusterIDs: ["x"], volumes: [{ name: "x", uid: "x", ordinal: 0 }] },
+  abandoned: {
+    clusterIDs: ["x"],
+    survivorUID: "x",
+    volumes: [{ name: "x", uid: "x", ordinal: 0 }],
+  },
   conditions: [
     {
       type: "Ready",
@@ -548,6 +562,7 @@ describe("the definition of RaftCluster", () => {
       "spec.clientService.advertisedAddress must be a hos",
       "must be a name of at most 64 lower-case letters, d",
       "an entry of matchExpressions must have values for ",
+      "must be a quantity from 1Ki to 1Pi",
       "must be a quantity from 1Ki to 1Pi",
       "must be a quantity from 1Ki to 1Pi",
     ]);

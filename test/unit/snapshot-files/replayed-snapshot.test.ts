@@ -105,7 +105,11 @@ describe("a snapshot with later changes", () => {
     const back = await replayed(kv, [[names.at(-1)!, 0]]);
 
     expect(keysOf(back)).toEqual([names.at(-1), "kept"]);
-    expect(back.machine.compaction()).toEqual({ revision: back.machine.revision(), isSwept: true });
+    expect(back.machine.compaction()).toEqual({
+      revision: back.machine.revision(),
+      sweptRevision: 2054,
+      isSwept: true,
+    });
   });
 
   it("gives a minute to a lease that had ended before its time was read", async () => {

@@ -213,10 +213,12 @@ describe("the link to a peer", () => {
     link.send(propose("in between"));
     await settle();
     expect([old.isEnded, old.frames, dialer.calls.length]).toEqual([true, [], 1]);
+    expect(link.isOutdated).toBe(true);
 
     old.listener.ended(null);
     dialer.last.accept();
 
+    expect(link.isOutdated).toBe(false);
     expect(dialer.last.frames).toMatchObject([{ number: 1, messages: [{ type: "propose" }] }]);
     expect([unsent, unreachable]).toEqual([[], []]);
   });

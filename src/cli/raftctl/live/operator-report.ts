@@ -28,6 +28,7 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   SpecSupported: "True",
   UsersDeclared: "True",
   DeletionProtected: "True",
+  FormatLimited: "True",
   CredentialsRotated: "True",
   BackupsScheduled: null,
 };

@@ -43,7 +43,7 @@ function applying(parent: string, names: string): readonly (readonly [string, Lo
  */
 export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ...applying("spec", "replicas terminationGracePeriodSeconds logLevel connectionsMax"),
-  ...applying("spec", "paused suspend options"),
+  ...applying("spec", "paused suspend options maxFormatVersion"),
   ...applying("spec.storage", "size retentionPolicy.whenDeleted retentionPolicy.whenScaled"),
   ...applying("spec.resources", "limits.memory"),
   ...applying("spec.raft", "tickMs electionTicks heartbeatTicks"),
@@ -52,8 +52,8 @@ export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ...applying("spec.compaction", "maxAgeSeconds maxRevisions maxReaderLagSeconds"),
   ...applying("spec.integrityChecks", "intervalSeconds bytesPerSecond"),
   ...applying("spec.tls", "secretName additionalNames peers.enabled"),
-  ...applying("spec.tls.client", "mode certificates authoritySecretName"),
-  ...applying("spec.auth", "mode maxCertificateDays"),
+  ...applying("spec.tls.client", "mode certificates authoritySecretName otherSiteSecretName"),
+  ...applying("spec.auth", "mode maxCertificateDays tenants"),
   ...applying("spec.auth.defaultLimits", "storage watches callsPerSecond"),
   ...applying("spec.auth.maxLimits", "storage watches callsPerSecond"),
   ["spec.image", { kind: "depends" }],

@@ -17,6 +17,7 @@ const SILENT_LOOKS = 100;
 const CHOSEN_REASONS: ReadonlySet<string> = new Set([
   "ClusterPaused",
   "ClusterClosed",
+  "Suspended",
   "UsersNotRequired",
 ]);
 

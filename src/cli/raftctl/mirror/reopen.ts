@@ -4,7 +4,7 @@ import { fencePlanOf, mirrorPlanOf, noteOf } from "../../../mirror/plans.ts";
 import { revisionAfterLoss } from "../../../mirror/requests.ts";
 import { KeyspaceWriter } from "../../../mirror/keyspace-writer.ts";
 import { HEARTBEAT_MS } from "../../../mirror/target-log.ts";
-import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
+import { isSuspension, type KeyspaceFacts, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { confirm } from "../shell/confirm.ts";
@@ -25,6 +25,11 @@ export async function reopen(context: CommandContext): Promise<ExitCode> {
     const discards = command.flags.has("discard");
     if (facts.gate.state === "open") {
       throw new CliError(`${name} is not closed, so nothing was changed`, EXIT_CODE.failure);
+    }
+    if (isSuspension(facts.gate) && (discards || !command.flags.has("yes"))) {
+      const advice =
+        "remove suspend from its entry in spec.auth.tenants, or add --yes if no operator runs";
+      throw new CliError(`${name} is suspended: ${advice}`, EXIT_CODE.failure);
     }
     await checkAbandoned(context, keyspace, facts);
     const keys = await keyspace.count(0);
@@ -86,6 +91,9 @@ async function checkAbandoned(
 function warningOf({ gate }: KeyspaceFacts): string {
   if (isBeingRestored(gate)) {
     return "WARNING: An interrupted restore has left a mix of old and restored keys. Repeat it, or undo it with tenant restore --cancel, unless neither is possible.";
+  }
+  if (isSuspension(gate)) {
+    return "WARNING: The operator suspends this tenant again if spec.auth.tenants says so.";
   }
   const fence = fencePlanOf(gate);
   return fence === null

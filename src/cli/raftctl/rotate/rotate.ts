@@ -33,8 +33,7 @@ const KAMAJI_ADVICE =
   "If you use Kamaji, it updates and restarts its control planes by itself. Wait until every TenantControlPlane is Ready.";
 
 const AFTER_A_LEAK: Readonly<Record<Credential, string>> = {
-  "admin-token":
-    "If the old token has leaked, also revoke generated passwords, which were derived from it.",
+  "admin-token": "If the old token has leaked, check the audit log for changes to users and roles.",
   "members-ca":
     "If the old members' CA has leaked, restart the clients again in a few minutes, so that they stop trusting it.",
   "users-ca":

@@ -211,6 +211,7 @@ const ROWS = {
   "keep-forever": {
     help: "save into FOLDER/kept-forever/, where retention deletes nothing",
   },
+  standby: { help: "also save the target of a mirror into FOLDER/, unless its copy is incomplete" },
   "snapshot-hours": wholeNumber("save a snapshot once the newest one in FOLDER/ is N hours old", {
     min: 1,
     max: 1e6,

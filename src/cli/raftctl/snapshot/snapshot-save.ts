@@ -53,7 +53,8 @@ export async function snapshotSave(context: CommandContext): Promise<ExitCode> {
         throw usage("--keep and --keep-days are for a folder: end its name with a slash");
       }
       using output = await SnapshotOutput.open(context, path, { replaces: true });
-      // A standby is never saved to a folder, where its state could push out newer backups.
+      // A standby is saved to a folder only on request, because there its state could push out
+      // newer backups.
       const request = { ...(await requestOf(context)), entersClosed: true };
       const saved = await saveFromAnyMember(request, (pieces) => output.save(pieces));
       describeSnapshot(context, { path, saved, print: output.print });
@@ -63,7 +64,9 @@ export async function snapshotSave(context: CommandContext): Promise<ExitCode> {
     return EXIT_CODE.ok;
   } catch (error) {
     if (isForFolder && error instanceof EtcdError && isAtStandby(error.failure)) {
-      context.terminal.note("to save a standby, name a file instead of a folder");
+      context.terminal.note(
+        "to save a standby, name a file instead of a folder, or add --standby for a folder of its own",
+      );
     }
     throw asCliError(error, path);
   }
@@ -162,6 +165,7 @@ async function requestOf(context: CommandContext): Promise<SnapshotRequest & Bac
   return {
     options: (await clientTarget(context)).options,
     serializable: context.command.flags.has("serializable"),
+    entersClosed: context.command.flags.has("standby"),
     ...notesOf(context),
   };
 }

@@ -26,6 +26,7 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
       "keep",
       "keep-days",
       "keep-forever",
+      "standby",
       "abandoned",
       ...ENCRYPTION,
       ...S3,

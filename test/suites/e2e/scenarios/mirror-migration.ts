@@ -1,16 +1,20 @@
-import { listAt, textAt } from "../../../../src/utils/json.ts";
 import { KubeApiServer } from "../../../support/kube-apiserver.ts";
 import { decodeSecret } from "../../../support/secret-client.ts";
 import { TcpProxy } from "../../../support/tcp-proxy.ts";
-import { AcknowledgedWrites } from "../acknowledged-writes.ts";
-import { apiServerProgram, startControllers, whyNoApiServer } from "../control-plane.ts";
+import {
+  apiServerProgram,
+  CONFIG_MAPS,
+  createConfigMaps,
+  namesAt,
+  startControllers,
+  whyNoApiServer,
+} from "../control-plane.ts";
 import { waitFor } from "../kubernetes.ts";
 import { blockWith, MirrorBench, WAIT_MAX_MS } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { startSourceEtcd } from "../source-etcd.ts";
 
 const PAGE = "docs/operating/migration.md";
-const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 
 export const MIRROR_MIGRATION: Scenario = {
   name: "mirrors: a control plane moves in from etcd under load",
@@ -62,26 +66,6 @@ async function migrate(bench: MirrorBench): Promise<void> {
   });
   await bench.until("move", "Promoted");
   await bench.delete("move");
-}
-
-function createConfigMaps(server: KubeApiServer): AcknowledgedWrites {
-  let lastVersion = 0;
-  return new AcknowledgedWrites(async (name) => {
-    const { status, body } = await server.call("POST", CONFIG_MAPS, { metadata: { name } });
-    if (status === 201) {
-      const version = Number(textAt(JSON.parse(body), "metadata", "resourceVersion"));
-      check(version > lastVersion, `the resourceVersion went from ${lastVersion} to ${version}`);
-      lastVersion = version;
-    }
-    return status === 201;
-  });
-}
-
-async function namesAt(server: KubeApiServer, path: string): Promise<readonly string[]> {
-  const { body } = await server.call("GET", path);
-  return listAt(JSON.parse(body), "items").flatMap(
-    (item) => textAt(item, "metadata", "name") ?? [],
-  );
 }
 
 /** Creates a Deployment and waits for its pods, which needs working watches. No pod ever runs. */

@@ -4,59 +4,28 @@ import { untilArchive } from "../archives.ts";
 import {
   backUp,
   backupWith,
-  BUCKET,
   checkComplete,
   createBackup,
-  createKeys,
   hasEnded,
   unableToReachS3,
-  withS3Server,
 } from "../backups.ts";
 import { patchSpec } from "../clients.ts";
-import { blockWith, MirrorBench, WITH_USERS } from "../mirror-bench.ts";
+import { MirrorBench, WITH_USERS } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
+import { follow, type Sites, withSites } from "../two-sites.ts";
 
-const PAGE = "docs/operating/standby.md";
 const ROLLBACK_PAGE = "docs/operating/promotion.md";
 const SPEC = { ...WITH_USERS, replicas: 1, auth: { mode: "Require", namespaceSelector: {} } };
-
-/** Two namespaces stand for the page's two Kubernetes clusters. */
-interface Sites {
-  readonly east: MirrorBench;
-  readonly west: MirrorBench;
-}
 
 export const MIRROR_STANDBY: Scenario = {
   name: "mirrors: a standby with a user and backups is switched over, back, and failed over",
   unable: unableToReachS3,
   run: (context) =>
-    MirrorBench.within(context, "east", (east) =>
-      MirrorBench.within(context, "west", (west) =>
-        withS3Server(async (server) => {
-          await createKeys(context, server, east.ref("keys"));
-          await createKeys(context, server, west.ref("keys"));
-          const s3 = { bucket: BUCKET, endpoint: server.endpoint, credentialsSecretName: "keys" };
-          await switchOver({ east, west }, { s3 });
-          await failOver({ east, west });
-        }),
-      ),
-    ),
+    withSites(context, async (sites, destination) => {
+      await switchOver(sites, destination);
+      await failOver(sites);
+    }),
 };
-
-/** Runs the page's block that contains the text, with a kubectl context for each site. */
-function follow({ east, west }: Sites, text: string, page = PAGE): Promise<string> {
-  const current = (field: string): string =>
-    `--${field}="$(kubectl config view --minify --output='jsonpath={.contexts[0].context.${field}}')"`;
-  const contexts = Object.entries({ east, west }).map(
-    ([name, { namespace }]) =>
-      `kubectl config set-context ${name} --namespace=${namespace} ${current("cluster")} ${current("user")}`,
-  );
-  const block = blockWith(page, text).replace(
-    /endpoints: \[.*?\]/,
-    `endpoints: ["https://demo-client.${east.namespace}.svc:2379"]`,
-  );
-  return east.run([...contexts, block].join("\n"));
-}
 
 /**
  * Real sites each have a RaftUser of the same namespace and name. One Kubernetes cluster cannot, so

@@ -88,6 +88,8 @@ async function followRecovery(context: ScenarioContext, folder: string): Promise
     async () => {
       await waitSpread(context, cluster);
       check(isDeepStrictEqual(await claimsOfLost(), claims), "an abandoned volume is gone");
+      const claim = await kubernetes.get("pvc", { ...cluster, name: `data-${survivor}` });
+      check(claim !== null, "the survivor's volume is gone");
       await expectValue(context, cluster, PAIR);
     },
   );

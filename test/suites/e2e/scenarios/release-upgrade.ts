@@ -1,4 +1,5 @@
 import { rm } from "node:fs/promises";
+import { isDeepStrictEqual } from "node:util";
 import { podDisruptionBudgetName, podName } from "../../../../src/operator/crd/names.ts";
 import {
   checkReleasedHistory,
@@ -46,6 +47,9 @@ export const RELEASE_UPGRADES: readonly Scenario[] = RELEASES.map((release) => (
       });
       await step("the released version's chart", () => operator.helmVersion({ root, image }));
       await upgradeOverCluster(context, image);
+      if (release === RELEASES.at(-1)) {
+        await downgrade(context, { root, image, format: release.formatVersionMax });
+      }
     } finally {
       // The later scenarios need today's operator. Where it runs already, this changes nothing.
       await operator.helm();
@@ -131,6 +135,46 @@ async function upgradeOverCluster(context: ScenarioContext, released: string): P
     await waitReady(context, cluster, 300_000);
   });
 
+  await step("every acknowledged write is there", () => writer.stop());
+  await step("the cluster deleted", () => deleteCluster(context, cluster));
+}
+
+/** Follows the manual back to the newest release: first the cluster, and then the operator. */
+async function downgrade(
+  context: ScenarioContext,
+  {
+    root,
+    image,
+    format,
+  }: { readonly root: string; readonly image: string; readonly format: number },
+): Promise<void> {
+  const { kubernetes, operator, step } = context;
+  const cluster = { namespace: await context.createNamespace("downgraded"), name: "demo" };
+  const writer = await step("a cluster of today, with a limit on its format", async () => {
+    await kubernetes.apply(raftCluster(cluster, { replicas: REPLICAS, maxFormatVersion: format }));
+    await waitReady(context, cluster, 300_000);
+    const where = ["raftcluster/demo", "--namespace", cluster.namespace];
+    await kubernetes.kubectl(["wait", "--for=condition=FormatLimited", ...where]);
+    return await Writer.start(context, cluster);
+  });
+  await step("the cluster goes back to the released image", async () => {
+    await patchSpec(context, cluster, { image });
+    await waitReady(context, cluster, 300_000);
+  });
+  await step("the operator goes back, keeps the newer fields and restarts no pod", async () => {
+    const before = await pods(context, cluster);
+    await operator.helmVersion({ root, image }, { "crds.install": "false" });
+    await waitFor("the released operator to lead", 60_000, () => operator.leader());
+    await reconcile(context, cluster);
+    const { spec } = await waitReady(context, cluster);
+    check(spec.maxFormatVersion === format, "the downgrade has removed a field");
+    const after = await pods(context, cluster);
+    check(isDeepStrictEqual(after, before), `pods changed: ${JSON.stringify({ before, after })}`);
+  });
+  await step("the released operator scales the cluster", async () => {
+    await patchSpec(context, cluster, { replicas: REPLICAS + 1 });
+    await waitReady(context, cluster, 300_000);
+  });
   await step("every acknowledged write is there", () => writer.stop());
   await step("the cluster deleted", () => deleteCluster(context, cluster));
 }

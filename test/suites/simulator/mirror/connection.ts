@@ -30,6 +30,7 @@ const CALL_KINDS = { closeSpace: "change", copyToSpace: "copy", openSpace: "open
 
 export class Connection implements Source, Target {
   readonly id: SourceId;
+  readonly earlierClusterIds: readonly number[];
   readonly text: string;
   readonly control: SourceControl;
   readonly etcd: EtcdPort | null;
@@ -46,6 +47,7 @@ export class Connection implements Source, Target {
     this.#keyspace = keyspace;
     this.#link = { ...link, cluster };
     this.id = { clusterId: cluster.id, space: keyspace.name, prefix: keyspace.prefix };
+    this.earlierClusterIds = keyspace.earlierClusterIds;
     this.text = `${kind} ${cluster.id}`;
     this.hasUsers = kind === "cluster";
     this.isConsecutive = kind === "etcd";

@@ -39,6 +39,8 @@ export class SimKeyspace {
   readonly next: NextEntries;
   /** Makes the keyspace refuse a mirror's entries that need room. */
   isFull = false;
+  /** The clusters that this one has replaced, by a recovery or a restore in place. */
+  earlierClusterIds: readonly number[] = [];
   pageKeysMax: number = Number.POSITIVE_INFINITY;
 
   static async create(world: World, kind: KeyspaceKind, id: number): Promise<SimKeyspace> {

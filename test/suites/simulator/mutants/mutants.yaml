@@ -1395,9 +1395,9 @@ mutants:
     edits:
       - file: src/operator/members/scale-in.ts
         before: |-
-          if (volume !== null && volume.uid === volumeUID && whenScaled === "Delete") {
+          if (volume !== null && volume.uid === volumeUID && !isKept) {
         after: |-
-          if (volume !== null && (volumeUID !== "none" || whenScaled === "Delete")) {
+          if (volume !== null && (volumeUID !== "none" || !isKept)) {
   - name: lost-volume-not-replaced
     group: operator
     rule: "a voter whose volume is gone is replaced"
@@ -1634,9 +1634,9 @@ mutants:
     edits:
       - file: src/state-machine/kv/reading/range.ts
         before: |-
-          request.revision < source.compactedRevision
+          request.revision < oldestReadable(source, request)
         after: |-
-          request.revision < source.compactedRevision - 1
+          request.revision < oldestReadable(source, request) - 1
   - name: sweep-takes-the-compacted-revision
     group: state-machine
     rule: "the compacted revision itself stays readable"

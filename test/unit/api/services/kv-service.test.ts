@@ -109,7 +109,7 @@ describe("kv service", () => {
     }
 
     await compact(3, false);
-    expect(kv.machine.compaction()).toEqual({ revision: 3, isSwept: false });
+    expect(kv.machine.compaction()).toEqual({ revision: 3, sweptRevision: -1, isSwept: false });
     expect(kv.reclaims).toEqual([]);
 
     await compact(4, true);

@@ -275,7 +275,7 @@ describe("a method of the client port", () => {
         (name) => `etcdserverpb.Maintenance/${name}`,
       ),
       "raft.v1.Archive/Observe",
-      ...["LiveQuery", "OpenSession", "Propose", "ProposeStream", "Query"].map(
+      ...["ListCalls", "LiveQuery", "OpenSession", "Propose", "ProposeStream", "Query"].map(
         (name) => `raft.v1.Client/${name}`,
       ),
       ...["Hold", "List", "Release"].map((name) => `raft.v1.Holds/${name}`),

@@ -48,7 +48,7 @@ function createSpace({ knownByAll = 3, mayGiveUpState = true, isLeading = false 
         giveUpState: () =>
           isLeading ? { kind: "ignored", reason: "alreadyLeader" } : { kind: "stepped" },
       },
-      formats: { knownByAll },
+      formats: { usable: knownByAll },
       loopTasks: async (task) => await task(),
       crashPoint: () => undefined,
       clock: {

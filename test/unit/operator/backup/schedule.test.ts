@@ -242,6 +242,18 @@ describe("a cluster that a mirror has closed", () => {
     expect(await world.metrics()).toContain("backup_next_timestamp_seconds{");
   });
 
+  it("makes its backups before the promotion if its owner has asked for that", async () => {
+    const world = await startAt("2026-03-10T02:00:00Z", { whileStandby: true });
+    world.setClosed("MirrorTarget");
+    await world.schedule();
+    world.nowMs += 2 * HOUR_MS;
+    await world.schedule();
+
+    const [name = ""] = world.backupNames;
+    expect((await world.backup(name)).status).toMatchObject({ phase: "Running" });
+    expect(JSON.stringify(world.job(name))).toContain('"--standby"');
+  });
+
   it.each(["TargetOpened", "Fenced"] as const)(
     "lets a RaftBackup wait beyond its timeout, and runs it as %s",
     async (reason) => {

@@ -130,7 +130,7 @@ describe("the certificates of a cluster", () => {
     }
   });
 
-  it("get a CA with a new key if the CA is deleted", async () => {
+  it("get a new CA at once if the CA is deleted and the members cannot rotate", async () => {
     await settle();
     const known = store.files?.trusted;
 

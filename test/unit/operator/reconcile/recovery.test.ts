@@ -58,7 +58,7 @@ function expectRecovered(world: FakeWorld, old: string | undefined): void {
   expect(status?.recovery).toBeUndefined();
   expect(status?.abandoned).toEqual({
     clusterIDs: [old],
-    volumes: LOST.map((ordinal) => ({
+    volumes: [0, 1, 2].map((ordinal) => ({
       name: `data-demo-${ordinal}`,
       uid: world.volumes.get(ordinal)?.uid,
       ordinal,
@@ -97,12 +97,13 @@ describe("a cluster without a quorum", () => {
     const world = await loseQuorum();
     const old = world.current().status?.clusterID;
     const kept = uidsOf(world, LOST);
+    const ofSurvivor = uidsOf(world, [SURVIVOR]);
     ask(world);
 
     await settle(world);
 
     expectRecovered(world, old);
-    expect(uidsOf(world, LOST)).toEqual(kept);
+    expect(uidsOf(world, [...LOST, SURVIVOR])).toEqual([...kept, ...ofSurvivor]);
     expect(reasons(world)).toEqual(expect.arrayContaining(["Recovering", "Recovered"]));
 
     // Both come back, and would be a majority.
@@ -111,7 +112,8 @@ describe("a cluster without a quorum", () => {
     expectRecovered(world, old);
     expect(uidsOf(world, LOST)).toEqual(kept);
 
-    // A claim is deleted by hand, so its ordinal is free again.
+    // Two claims are deleted by hand, so their ordinals are free again.
+    world.loseVolume(SURVIVOR);
     world.loseVolume(2);
     await settle(world);
     expectOnly(world, [3, 4, 5]);
@@ -229,7 +231,7 @@ describe("a cluster without a quorum", () => {
     const { status } = world.current();
     expect([old, first]).not.toContain(status?.clusterID);
     expect(world.abandoned).toEqual(new Set([old, first]));
-    expect(status?.abandoned?.volumes.map(({ ordinal }) => ordinal)).toEqual([0, 1, 2, 4]);
+    expect(status?.abandoned?.volumes.map(({ ordinal }) => ordinal)).toEqual([0, 1, 2, 3, 4]);
     expectOnly(world, [5, 6, 7, 8, 9]);
   });
 
@@ -340,6 +342,7 @@ describe("a recovered cluster", () => {
   ])("gets no other pod or claim after its StatefulSet is deleted %s", async (_how, cascades) => {
     const world = await recovered();
     await settle(world);
+    const claims = uidsOf(world, [...world.volumes.keys()]);
     const firstOrdinals = new Set<number | null>();
     world.budgetWritten = () => firstOrdinals.add(world.firstOrdinal);
     world.workload = null;
@@ -350,7 +353,7 @@ describe("a recovered cluster", () => {
     await settle(world);
 
     expect([...firstOrdinals]).toEqual([3]);
-    expect(world.volumes.has(SURVIVOR)).toBe(false);
+    expect(uidsOf(world, [...world.volumes.keys()])).toEqual(claims);
     expectOnly(world, [3, 4, 5]);
   });
 

@@ -41,7 +41,7 @@ describe("a cluster that is created again on its volumes", () => {
     await settle(world);
     world.starting.clear();
     const { clusterID, abandoned } = world.current().status ?? {};
-    expect(abandoned?.volumes).toHaveLength(2);
+    expect(abandoned?.volumes).toHaveLength(3);
 
     await recreate(world);
 

@@ -36,6 +36,7 @@ interface Member {
   files: StoredCertificates;
   state: "running" | "unreachable" | "older release";
   terminating?: boolean;
+  outdatedStreams?: number;
 }
 
 /** The Secrets of one cluster, and three members that load them only when a test says so. */
@@ -101,6 +102,10 @@ export class RotationWorld implements RotationHost {
     const text = JSON.stringify(nextRequest(this.cluster, { names, action }));
     this.annotate({ [ROTATE]: text });
     return text;
+  }
+
+  setTls(tls: NonNullable<RaftCluster["spec"]["tls"]>): void {
+    this.cluster = { ...this.cluster, spec: { ...this.cluster.spec, tls } };
   }
 
   annotate(annotations: Readonly<Record<string, string>>): void {
@@ -201,7 +206,7 @@ function parsed(files: StoredCertificates): ReturnType<typeof credentialsOf> {
 }
 
 function observe(
-  { files, tokens, state, terminating = false }: Member,
+  { files, tokens, state, terminating = false, outdatedStreams }: Member,
   ordinal: number,
 ): ObservedPod {
   const name = `demo-${ordinal}`;
@@ -234,6 +239,7 @@ function observe(
   const credentials = {
     tokenIds: [tokens.current, ...tokens.accepted].map(tokenId),
     distrustedConnections: 0,
+    ...(outdatedStreams && { outdatedStreams }),
   };
   const status = { state: "Unassigned", storeId: name, version: "test", tls } as const;
   return {

@@ -89,6 +89,28 @@ describe("a rotation", () => {
     expect(await world.settle()).toBe("Complete");
   });
 
+  it("revokes nothing until the members have renewed their streams to each other", async () => {
+    world.members[1]!.outdatedStreams = 1;
+    world.ask("skip-client-wait", "admin-token");
+
+    expect(await world.settle()).toBe("WaitingForClients");
+    expect(world.message).toBe("waiting for demo-1 to renew the streams to other members");
+    world.members[1]!.outdatedStreams = 0;
+    expect(await world.settle()).toBe("Complete");
+  });
+
+  it("names the users whose passwords the old token reveals", async () => {
+    const user = { reason: "Ready", rotationId: null };
+    world.raftUsers = [
+      { ...user, name: "a/old", hasDerivedPassword: true },
+      { ...user, name: "a/new" },
+    ];
+    world.ask("skip-client-wait", "admin-token");
+
+    expect(await world.settle()).toBe("Complete");
+    expect(world.message).toMatch(/derived from an earlier admin token.*: a\/old$/);
+  });
+
   it("names an unreachable member and waits for it", async () => {
     world.members[1]!.state = "unreachable";
     world.ask("skip-client-wait", "admin-token");
@@ -227,10 +249,7 @@ describe("raftctl rotate", () => {
   });
 
   it("leaves a CA alone that the operator does not own", () => {
-    world.cluster = {
-      ...world.cluster,
-      spec: { ...world.cluster.spec, tls: { secretName: "own" } },
-    };
+    world.setTls({ secretName: "own" });
 
     expect(() => world.ask(null, "members-ca")).toThrow("spec.tls.secretName");
     expect(world.ask(null, "all")).toContain('["admin-token","users-ca"]');

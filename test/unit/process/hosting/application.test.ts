@@ -32,7 +32,7 @@ function memberWith(given: {
       nodeId: 1,
       lastIndex: 100,
       memberBook: { members: [{ nodeId: 1 }] },
-      formats: { knownByAll: FORMAT_VERSION_STAMPS },
+      formats: { usable: FORMAT_VERSION_STAMPS },
     }),
     propose: async (data: Uint8Array) => {
       const { stamp, proposal } = decodeStamped(data);

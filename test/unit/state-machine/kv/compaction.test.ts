@@ -90,7 +90,7 @@ describe("compaction", () => {
     await kv.done({ type: "compact", revision: 3 });
     await kv.done({ type: "sweep" });
 
-    expect(kv.machine.compaction()).toEqual({ revision: 3, isSwept: true });
+    expect(kv.machine.compaction()).toEqual({ revision: 3, sweptRevision: 3, isSwept: true });
     expect([3, 4, 5].map((revision) => kv.shown({ revision }))).toEqual([
       ["a=2@2/3/2"],
       ["a=3@2/4/3"],

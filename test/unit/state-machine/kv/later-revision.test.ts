@@ -35,7 +35,7 @@ it.each([false, true])(
 
     expect(machine.revision()).toBe(1004);
     // Sweeps still have the history to remove.
-    expect(machine.compaction()).toEqual({ revision: 1004, isSwept: false });
+    expect(machine.compaction()).toMatchObject({ revision: 1004, isSwept: false });
     const range = (revision: number): readonly string[] | string => {
       const found = machine.range({ ...KV_RANGE_DEFAULTS, ...ALL, revision });
       return found.kind === "rejected" ? found.message : found.kvs.map(show);

@@ -1,0 +1,35 @@
+import type { SettingEffects } from "../api/member-settings.ts";
+import type { Logger } from "../utils/logger.ts";
+import { HistorySetting } from "./chores/history-setting.ts";
+import { FormatLimit } from "./format-limit.ts";
+import type { NodeProcessOptions } from "./options.ts";
+
+/** What the cluster's owner has chosen. The operator's values replace those of the options. */
+export class OwnerSettings {
+  readonly history: HistorySetting;
+  readonly formatLimit: FormatLimit;
+  scaleCommand: string | null = null;
+
+  readonly effects: Pick<
+    SettingEffects,
+    "scaleCommand" | "history" | "holdPolicy" | "formatLimit"
+  > = {
+    scaleCommand: (command) => {
+      this.scaleCommand = command;
+    },
+    history: ({ bounds, areDefault }) => this.history.set(bounds, { areDefault }),
+    holdPolicy: (policy) => {
+      this.history.holdPolicy = policy;
+    },
+    formatLimit: (version) => this.formatLimit.set(version),
+  };
+
+  constructor(
+    options: NodeProcessOptions,
+    dependencies: { readonly logger: Logger; readonly hasTenants: () => boolean },
+  ) {
+    const maxLagSeconds = options.readerLagSecondsMax;
+    this.history = new HistorySetting(options.history, { ...dependencies, maxLagSeconds });
+    this.formatLimit = new FormatLimit(options, dependencies);
+  }
+}

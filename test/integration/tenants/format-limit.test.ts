@@ -1,0 +1,50 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { raft } from "../../../src/gen/proto.js";
+import { eventually } from "../../support/eventually.ts";
+import { RaftNodeProcess } from "../../support/raft-node-process.ts";
+import { UserManager } from "../../support/user-client.ts";
+import { SharedNode } from "./shared-node.ts";
+
+const { v1 } = raft;
+const REFUSAL =
+  /needs format version 13, but the cluster's owner allows at most 12.*maxFormatVersion/;
+
+async function tellLimit(node: RaftNodeProcess, version: number): Promise<void> {
+  const request = v1.StatusRequest.encode({ formatLimit: { version } }).finish();
+  expect(await node.admin("Status", request, () => true)).toBe(true);
+}
+
+it("refuses what needs a newer format than the operator allows, even after kill -9", async () => {
+  const first = await RaftNodeProcess.start();
+  onTestFinished(() => first.close());
+  await first.lead();
+  await tellLimit(first, 12);
+  await eventually(() => expect(existsSync(join(first.folder, "data/format-limit"))).toBe(true));
+  await first.stop();
+  const node = await RaftNodeProcess.start({ folder: first.folder });
+  const users = new UserManager(node);
+  onTestFinished(async () => {
+    users.close();
+    await node.stop();
+  });
+  await node.ready();
+
+  await expect(users.put({ name: "ann" })).rejects.toThrow(REFUSAL);
+  expect(await node.status()).toMatchObject({ formatVersionUsed: 12, formatVersionLimit: 12 });
+  await tellLimit(node, 0);
+  await users.put({ name: "ann" });
+});
+
+it("lets a fence pass the limit, but not the target of a mirror", async () => {
+  const shared = await SharedNode.start({ hasUsers: true, nodeArgs: ["--max-format-version=13"] });
+  onTestFinished(() => shared.close());
+  const codecs = [v1.CloseSpaceRequest, v1.SpaceChangeResponse] as const;
+  const close = (state: string) => shared.root.call("raft.v1.Spaces/Close", codecs, { state });
+
+  await expect(close("target")).rejects.toThrow("allows at most 13");
+  await close("fenced");
+
+  expect((await shared.node.status()).formatVersionUsed).toBe(15);
+});
