@@ -144,7 +144,7 @@ export class RaftNode {
       signal: options.signal,
       failsFast: options.failsFast,
     });
-    this.#parts.router.readOpened();
+    this.#parts.router.wake();
     const index = await readPoint;
     if (this.#parts.queries !== null) {
       this.#checkRunning();

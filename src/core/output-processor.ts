@@ -156,8 +156,9 @@ export class OutputProcessor {
       return;
     }
     assert(
-      output.role === "leader" && output.term <= this.#durableTerm,
-      "only a leader whose term is durable may send before it persists, found a {} of term {} with {} durable",
+      (output.role === "leader" || (output.role === "follower" && output.kind !== "ready")) &&
+        output.term <= this.#durableTerm,
+      "a message may overtake a write only in a durable term and a settled role, found a {} of term {} with {} durable",
       output.role,
       output.term,
       this.#durableTerm,
@@ -394,16 +395,6 @@ export class OutputProcessor {
   ): Promise<readonly CommandResult[]> {
     const wasStored = (commands[0]?.index ?? 0) <= this.#singlyThrough;
     return applyCommands(commands, { stateWrites, wasStored }, this.#dependencies);
-  }
-
-  /** Sends messages that belong to no output, and that promise nothing about this node's disk. */
-  sendEarly(messages: readonly Message[]): void {
-    for (const message of messages) {
-      if (!this.#lateCommits.holdBack(message)) {
-        this.#sendNow(message);
-      }
-    }
-    this.#dependencies.transport.flush?.();
   }
 
   #sendAll(output: RaftOutput, isDue: (message: OutboundMessage) => boolean): void {

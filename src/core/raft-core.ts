@@ -1,5 +1,6 @@
 import {
   whyNotValidRaftConfig,
+  type AppendReady,
   type ConfChangeRequest,
   type ConfState,
   type Entry,
@@ -16,7 +17,7 @@ import {
   type RaftStatus,
   type RaftStorage,
   RawNode,
-  type ReadStanding,
+  type ReadState,
   type Ready,
   type SoftState,
   type StepResult,
@@ -52,7 +53,9 @@ export interface RaftCoreDependencies {
  * 3. `advanceApply` reports that the committed entries of both steps are applied.
  * 4. `finish` ends the round.
  *
- * Stepping the algorithm between the first and the last of these calls throws an InvariantError.
+ * Stepping the algorithm between the first and the last of these calls throws an InvariantError,
+ * with one exception. While an output of the kind `append` waits for its sync, reads, proposals and
+ * the messages that `mayStepBeside` allows can be stepped, and `processBeside` returns their work.
  * `applyConfChange` and the methods that only ask something may be called at any time.
  */
 export class RaftCore {
@@ -61,8 +64,9 @@ export class RaftCore {
   #softState: SoftState = { leader: null, role: "follower" };
   #hardState: HardState;
   #commit: LogIndex;
-  #ready: Ready | null = null;
-  #isLight = false;
+  /** The outstanding output, and which of its parts is being processed. */
+  #ready: Pick<Ready, "number"> | null = null;
+  #stage: RaftOutput["kind"] | null = null;
 
   /** @throws RangeError with a sentence for each invalid option. */
   constructor(options: RaftCoreOptions, dependencies: RaftCoreDependencies) {
@@ -96,9 +100,16 @@ export class RaftCore {
    * Passes a peer's message to the algorithm. Types that never travel between nodes are ignored.
    */
   receiveRaftMessage(message: Message): StepResult {
-    this.#assertStepping("a message");
+    if (!this.mayStepBeside(message)) {
+      this.#assertStepping("a message");
+    }
     this.#activity.received(message);
     return this.#rawNode.step(message);
+  }
+
+  /** Returns true if a sync of new entries is running, and this message need not wait for it. */
+  mayStepBeside(message: Message): boolean {
+    return this.#stage === "append" && this.#rawNode.mayStepBeside(message);
   }
 
   /**
@@ -115,7 +126,7 @@ export class RaftCore {
 
   /** Appends all proposals or none, in order, and sends them to each peer in one append message. */
   propose(proposals: readonly Proposal[]): ProposeResult {
-    this.#assertStepping("a proposal");
+    this.#assertSteppingBeside("a proposal");
     return this.#rawNode.proposeEntries(proposals);
   }
 
@@ -152,7 +163,7 @@ export class RaftCore {
   }
 
   readIndex(context: Uint8Array): StepResult {
-    this.#assertStepping("a read");
+    this.#assertSteppingBeside("a read");
     return this.#rawNode.readIndex(context);
   }
 
@@ -213,27 +224,49 @@ export class RaftCore {
 
   /**
    * Returns the Raft algorithm's next output (messages to send, entries to persist and entries to
-   * apply), or null if there is nothing to do. Nothing may step the algorithm from here until
-   * `finish`.
+   * apply), or null if there is nothing to do.
    */
   processReady(): RaftOutput | null {
     this.#assertStepping("processReady");
     if (!this.#rawNode.hasReady()) {
       return null;
     }
-    const ready = this.#rawNode.ready();
-    this.#ready = ready;
+    const append = this.#rawNode.readyToAppend();
+    return append === null ? this.#readyOutput(this.#rawNode.ready()) : this.#appendOutput(append);
+  }
+
+  #appendOutput(ready: AppendReady): RaftOutput {
+    [this.#ready, this.#stage] = [ready, "append"];
+    return {
+      kind: "append",
+      number: ready.number,
+      role: this.#softState.role,
+      term: this.#hardState.term,
+      outboundMessages: this.#outboundOf(ready),
+      persistOps: {
+        entries: ready.entries,
+        hardState: null,
+        snapshot: null,
+        commitIndex: null,
+        mustSync: true,
+      },
+      committedEntries: [],
+      snapshot: null,
+      readStates: [],
+    };
+  }
+
+  #readyOutput(ready: Ready): RaftOutput {
+    [this.#ready, this.#stage] = [ready, "ready"];
     this.#softState = ready.softState ?? this.#softState;
     this.#hardState = ready.hardState ?? this.#hardState;
     this.#commit = this.#hardState.commit;
-    const immediate = ready.messages.map((message) => this.#outbound(message, false));
-    const persisted = ready.persistedMessages.map((message) => this.#outbound(message, true));
     return {
       kind: "ready",
       number: ready.number,
       role: this.#softState.role,
       term: this.#hardState.term,
-      outboundMessages: persisted.length === 0 ? immediate : [...immediate, ...persisted],
+      outboundMessages: this.#outboundOf(ready),
       persistOps: {
         entries: ready.entries,
         hardState: ready.hardState,
@@ -248,6 +281,21 @@ export class RaftCore {
   }
 
   /**
+   * Returns an output that needs nothing from the sync in progress, or null if there is none. It
+   * has committed entries only if the caller `applies` them now.
+   */
+  processBeside(options: { readonly applies: boolean }): RaftOutput | null {
+    const ready = this.#ready;
+    assert(ready !== null && this.#stage === "append", "no entries are being synced");
+    const { messages, readStates, committedEntries } = this.#rawNode.readyBeside(options);
+    if (messages.length + readStates.length + committedEntries.length === 0) {
+      return null;
+    }
+    const commitIndex = committedEntries.at(-1)?.index ?? null;
+    return this.#lightOutput(ready, { messages, commitIndex, committedEntries }, readStates);
+  }
+
+  /**
    * Tells the Raft algorithm that the writes from `processReady` are durable. Returns a second
    * output (LightReady in raft-rs) with the entries that are committed as a result. It must be
    * processed in the same way as the first.
@@ -255,16 +303,19 @@ export class RaftCore {
   advanceAppend(): RaftOutput {
     const ready = this.#ready;
     assert(
-      ready !== null && !this.#isLight,
+      ready !== null && this.#stage !== "light",
       "advanceAppend needs an output that is not acknowledged yet",
     );
-    this.#isLight = true;
-    return this.#lightOutput(ready, this.#rawNode.advanceAppend(ready));
+    this.#stage = "light";
+    return this.#lightOutput(ready, this.#rawNode.advanceAppend(ready), []);
   }
 
   /** Tells the algorithm that everything up to `index` is applied and on disk. */
   advanceApply(index: LogIndex): void {
-    assert(this.#isLight, "advanceApply must follow advanceAppend");
+    assert(
+      this.#stage === "light" || this.#stage === "append",
+      "advanceApply must follow advanceAppend",
+    );
     this.#rawNode.advanceApplyTo(index);
   }
 
@@ -273,9 +324,8 @@ export class RaftCore {
    * Raft algorithm may be stepped again.
    */
   finish(): void {
-    assert(this.#isLight, "an output ends with its light output");
-    this.#ready = null;
-    this.#isLight = false;
+    assert(this.#stage === "light", "an output ends with its light output");
+    [this.#ready, this.#stage] = [null, null];
   }
 
   /** Returns the configuration that is in force after this change. */
@@ -308,20 +358,6 @@ export class RaftCore {
     return this.#rawNode.hasUnconfirmedReads;
   }
 
-  hasEntriesToApply(): boolean {
-    return this.#rawNode.hasEntriesToApply;
-  }
-
-  /** Returns what this node may say about reads in its present state, not as of the last Ready. */
-  readStanding(): ReadStanding | null {
-    return this.#rawNode.readStanding();
-  }
-
-  /** Returns true if this follower may serve reads once it has applied the leader's read index. */
-  agreesUpTo(index: LogIndex): boolean {
-    return this.#rawNode.agreesUpTo(index);
-  }
-
   /** Returns the leader that was known as of the last Ready, or null if none was. */
   leader(): NodeId | null {
     return this.#softState.leader;
@@ -337,8 +373,12 @@ export class RaftCore {
     return this.#commit;
   }
 
-  #lightOutput(ready: Ready, light: LightReady): RaftOutput {
-    this.#commit = light.commitIndex ?? this.#commit;
+  #lightOutput(
+    ready: Pick<Ready, "number">,
+    light: LightReady,
+    readStates: readonly ReadState[],
+  ): RaftOutput {
+    this.#commit = Math.max(this.#commit, light.commitIndex ?? 0);
     const last: Entry | undefined = light.committedEntries.at(-1);
     // A new commit index needs no write of its own if the committed entries reach it, because the
     // batch that applies those entries also raises the stored commit index.
@@ -349,7 +389,10 @@ export class RaftCore {
       // If there are messages to send, read the current role instead of the one from the last
       // Ready. A candidate counts its own vote once that is durable, and may just have become the
       // leader before any Ready reports it.
-      role: light.messages.length > 0 ? this.#rawNode.status().role : this.#softState.role,
+      role:
+        light.messages.length > 0 && this.#rawNode.leadsIn(this.#hardState.term)
+          ? "leader"
+          : this.#softState.role,
       term: this.#hardState.term,
       outboundMessages: light.messages.map((message) => this.#outbound(message, false)),
       persistOps: {
@@ -361,19 +404,32 @@ export class RaftCore {
       },
       committedEntries: light.committedEntries,
       snapshot: null,
-      readStates: [],
+      readStates,
     };
+  }
+
+  #outboundOf(
+    ready: Pick<AppendReady, "messages" | "persistedMessages">,
+  ): readonly OutboundMessage[] {
+    const immediate = ready.messages.map((message) => this.#outbound(message, false));
+    const persisted = ready.persistedMessages.map((message) => this.#outbound(message, true));
+    return persisted.length === 0 ? immediate : [...immediate, ...persisted];
   }
 
   /**
    * Wraps a message of the Raft algorithm for sending. A forwarded proposal, which the algorithm
    * creates without a term, gets the current term, because the leader accepts it only in that term.
-   * Nothing has stepped the algorithm since it produced the Ready, so the term is still the right
-   * one.
+   * Nothing has changed the term since the algorithm produced the Ready.
    */
   #outbound(message: Message, requirePersistence: boolean): OutboundMessage {
     const sent = message.type === "propose" ? { ...message, term: this.#hardState.term } : message;
     return { to: message.to, message: sent, requirePersistence };
+  }
+
+  #assertSteppingBeside(what: string): void {
+    if (this.#stage !== "append") {
+      this.#assertStepping(what);
+    }
   }
 
   #assertStepping(what: string): void {

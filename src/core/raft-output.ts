@@ -20,7 +20,10 @@ export interface OutboundMessage {
  * the other messages, `committedEntries`.
  */
 export interface RaftOutput {
-  readonly kind: "ready" | "light";
+  /**
+   * An `append` only adds commands to the log, so light outputs may be processed during its sync.
+   */
+  readonly kind: "ready" | "append" | "light";
   /** The sequence number of the Ready. The LightReady that follows it has the same number. */
   readonly number: number;
   /** The node's Raft role at the time of this Ready. */

@@ -52,14 +52,8 @@ export class ForwardedProposals {
     this.#isHeld = false;
   }
 
-  route(message: Forwarded): void {
-    if (this.#waiting.size > 0 || !this.#step(message)) {
-      this.postpone(message);
-    }
-  }
-
   /** Queues a proposal for the next call of `routeWaiting`. */
-  postpone(message: Forwarded): void {
+  add(message: Forwarded): void {
     if (!this.#waiting.push(message, messageBytes(message))) {
       this.#metrics.messagesDroppedTotal.inc();
     }

@@ -11,10 +11,7 @@ import type { PeerDirectory } from "../core/members/peer-directory.ts";
 import type { Proposals } from "../core/requests/proposals.ts";
 import type { RaftCore } from "../core/raft-core.ts";
 import type { RaftOutput } from "../core/raft-output.ts";
-import type { EarlyReads } from "../core/requests/early-reads.ts";
 import type { Reads } from "../core/requests/reads.ts";
-import type { ServingWatch } from "../core/serving-watch.ts";
-import type { SlowDiskHandover } from "../core/leadership/slow-disk-handover.ts";
 import type { StalledReplication } from "../core/leadership/stalled-replication.ts";
 import type { Message, NodeId } from "../raft/index.ts";
 import type { Storage } from "../storage/types.ts";
@@ -24,12 +21,12 @@ import { BoundedQueue } from "../utils/bounded-queue.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { CrashPointHook } from "../utils/crash-point.ts";
 import type { Logger } from "../utils/logger.ts";
-import type { LeadershipListeners } from "../core/leadership/leadership-listeners.ts";
 import type { NodeMetrics } from "../core/node-metrics.ts";
 import { andThen, type Pending } from "../utils/pending.ts";
 import { WakeUp } from "../utils/wake-up.ts";
 import type { ApplicationInput } from "./application-input.ts";
 import { ForwardedProposals } from "./forwarded-proposals.ts";
+import type { LoopObserver } from "./loop-observer.ts";
 import { messageBytes } from "./message-size.ts";
 import { type ConfigChangeInput, ProposalRouter } from "./proposal-router.ts";
 import { TickSource } from "./tick-source.ts";
@@ -55,11 +52,8 @@ export interface MessageRouterDependencies {
   readonly processor: OutputProcessor;
   readonly proposals: Proposals;
   readonly reads: Reads;
-  readonly earlyReads: EarlyReads;
   readonly transfers: LeadershipTransfers;
-  readonly leadership?: Pick<LeadershipListeners, "observe">;
-  readonly serving: Pick<ServingWatch, "tick" | "observe" | "received" | "verdict">;
-  readonly slowDisk: Pick<SlowDiskHandover, "received">;
+  readonly observer: Pick<LoopObserver, "received" | "ticked" | "finished">;
   readonly replication: Pick<StalledReplication, "tick">;
   readonly peers: PeerDirectory;
   readonly formats: FormatAgreement;
@@ -81,9 +75,16 @@ export interface MessageRouterDependencies {
 const DISCOVERIES_MAX = 64;
 
 /**
+ * Once a turn has lasted this many ticks, nothing more is stepped during its sync. The member then
+ * falls silent, so that a leader with a hung disk is replaced.
+ */
+const BESIDE_TICKS_MAX = 3;
+
+/**
  * The run loop, and the only caller that steps the Raft algorithm. Each turn (iteration) steps all
  * waiting inputs, carries out one Ready completely, then lets the event loop serve its sockets.
- * Inputs that arrive during a turn are queued for the next Ready and share its fsync.
+ * Inputs that arrive during a turn are queued for the next Ready and share its fsync, unless they
+ * need nothing from the disk and can be stepped during the sync.
  *
  * Ticks and the transport's reports about peers do not wait in the message queue but are kept as a
  * flag and sets, so that a flood of messages cannot delay elections.
@@ -104,21 +105,20 @@ export class MessageRouter {
   readonly #snapshotReports = new Map<NodeId, SnapshotOutcome>();
   readonly #ticks: TickSource;
   readonly #wakeUp = new WakeUp();
-  readonly #countReceived: (type: Message["type"]) => void;
+  /** Wakes the work during a sync, which must not use up a signal that is meant for a turn. */
+  readonly #wakeUpBeside = new WakeUp();
+  readonly #besideMsMax: number;
   #isStopping = false;
   #turnSinceMs: number | null = null;
-  #observedLeader: NodeId | null = null;
-  #observedMissedTicks = 0;
   /**
    * True if linearizable reads are on hold because there was no leader to send a ReadIndex request
    * to. They are tried again after the next Ready.
    */
   #areReadsHeld = false;
-  /** True if the last turn has left the proposals waiting. */
-  #hasPutOffProposals = false;
 
   constructor(options: MessageRouterOptions, dependencies: MessageRouterDependencies) {
     this.#dependencies = dependencies;
+    this.#besideMsMax = BESIDE_TICKS_MAX * options.tickMs;
     this.#inbox = new BoundedQueue({
       itemsMax: options.inboxMessagesMax,
       bytesMax: options.inboxBytesMax,
@@ -132,8 +132,6 @@ export class MessageRouter {
       { tickMs: options.tickMs },
       { clock: dependencies.clock, due: () => this.#passTick() },
     );
-    this.#countReceived = dependencies.metrics.messagesReceivedTotal.tallyBy("type");
-    dependencies.metrics.observeWith(() => this.#observe());
   }
 
   get inboxSize(): number {
@@ -159,10 +157,6 @@ export class MessageRouter {
   receive(input: ApplicationInput): void {
     switch (input.kind) {
       case "raftProtocol":
-        this.#countReceived(input.message.type);
-        if (this.#dependencies.earlyReads.receive(input.message)) {
-          return;
-        }
         this.#receiveMessage(input.message);
         break;
       case "configChange":
@@ -185,16 +179,7 @@ export class MessageRouter {
    */
   wake(): void {
     this.#wakeUp.ring();
-  }
-
-  /** Has a new read confirmed, without the run loop if that is possible. */
-  readOpened(): void {
-    const { earlyReads } = this.#dependencies;
-    if (earlyReads.takesReads) {
-      earlyReads.advance();
-    } else {
-      this.wake();
-    }
+    this.#wakeUpBeside.ring();
   }
 
   reportUnreachable(nodeId: NodeId): void {
@@ -218,8 +203,7 @@ export class MessageRouter {
    * the Raft algorithm is never stepped again.
    */
   async run(): Promise<void> {
-    const { electionGuard, processor, snapshots, compactor, loopTasks, earlyReads } =
-      this.#dependencies;
+    const { electionGuard, processor, snapshots, compactor, loopTasks } = this.#dependencies;
     const countTurn = this.#dependencies.metrics.turnsTotal.tally({});
     const pacer = new TurnPacer(this.#dependencies);
     await processor.replay();
@@ -232,7 +216,6 @@ export class MessageRouter {
         countTurn();
         const isTick = this.#ticks.isDue;
         this.routeWaiting();
-        earlyReads.turned(this.#turnSinceMs);
         const processing = this.processRaftOutput();
         if (processing !== null) {
           await processing;
@@ -245,9 +228,6 @@ export class MessageRouter {
           await loopTasks.run();
         }
         this.#observeTransfers();
-        if (earlyReads.takesReads) {
-          earlyReads.advance();
-        }
         if (this.#hasWork()) {
           this.#wakeUp.ring();
         }
@@ -260,7 +240,6 @@ export class MessageRouter {
         }
       }
     } finally {
-      earlyReads.turned(null);
       this.#ticks.stop();
     }
   }
@@ -270,7 +249,7 @@ export class MessageRouter {
    * between reading and changing the algorithm's state.
    */
   routeWaiting(): void {
-    const { electionGuard, core, reads, earlyReads, transfers, snapshots, replication } =
+    const { electionGuard, core, reads, transfers, snapshots, replication, observer } =
       this.#dependencies;
     electionGuard.observe();
     // Reports about new peers, unreachable peers and snapshot transfers are rare, so skip this if
@@ -287,11 +266,7 @@ export class MessageRouter {
       }
       replication.tick();
       reads.tick();
-      earlyReads.tick();
       this.#proposalRouter.tick();
-    }
-    if (!earlyReads.isInUse) {
-      this.#forwarded.routeWaiting();
     }
     // Pass all queued peer messages to the Raft algorithm. The loop ends even under a flood of
     // messages, because it is synchronous and so none can arrive meanwhile.
@@ -300,23 +275,14 @@ export class MessageRouter {
     }
     const snapshot = snapshots.offer();
     if (snapshot !== null) {
-      this.#countReceived(snapshot.type);
+      observer.received(snapshot);
       core.receiveRaftMessage(snapshot);
     }
     if (transfers.isAnyPending || this.#configChanges.length > 0) {
       this.#routeAdminRequests();
     }
-    // An output is synced before it is applied, and reads wait for all that is committed. So while
-    // there are reads, committed entries get a turn of their own, which needs no sync.
-    this.#hasPutOffProposals =
-      !this.#hasPutOffProposals &&
-      earlyReads.isInUse &&
-      core.isLeader() &&
-      core.hasEntriesToApply();
-    if (!this.#hasPutOffProposals) {
-      this.#forwarded.routeWaiting();
-      this.#proposalRouter.routeProposals();
-    }
+    this.#forwarded.routeWaiting();
+    this.#proposalRouter.routeProposals();
     this.#routeReads();
   }
 
@@ -325,7 +291,7 @@ export class MessageRouter {
    * that comes without the snapshot's data is refused here.
    */
   routeMessage(message: Message): void {
-    const { electionGuard, core, formats, earlyReads, logger } = this.#dependencies;
+    const { electionGuard, core, formats, logger } = this.#dependencies;
     if (message.type === "snapshot") {
       logger.warn("a snapshot without its state is refused", {
         from: message.from,
@@ -338,11 +304,7 @@ export class MessageRouter {
         logger.warn("a forwarded change of the configuration is refused", { from: message.from });
         return;
       }
-      if (earlyReads.isInUse) {
-        this.#forwarded.postpone(message);
-      } else {
-        this.#forwarded.route(message);
-      }
+      this.#forwarded.add(message);
       return;
     }
     if (electionGuard.admits(message)) {
@@ -379,51 +341,96 @@ export class MessageRouter {
    * raft-rs): sends the messages, persists the entries and applies those that are committed.
    */
   processRaftOutput(): Pending {
-    const { core, processor, reads, storage, crashPoint } = this.#dependencies;
+    const { core, crashPoint } = this.#dependencies;
     const output = core.processReady();
     if (output === null) {
       return null;
     }
     crashPoint("node-after-ready");
-    // A confirmed read depends only on the applied index, and on nothing that this output writes.
-    reads.confirmed(output.readStates, storage.appliedIndex());
-    return andThen(processor.process(output), () => {
+    const writing = this.#process(output);
+    const isOverlapped = writing !== null && output.kind === "append";
+    return andThen(isOverlapped ? this.#workBeside(writing) : writing, () => {
       const light = core.advanceAppend();
       this.#advanceApply(output);
-      return andThen(processor.process(light), () => this.#finishOutput(light));
+      return andThen(this.#process(light), () => this.#finishOutput(light));
     });
   }
 
+  #process(output: RaftOutput): Pending {
+    const { processor, reads, storage } = this.#dependencies;
+    // A confirmed read depends only on the applied index, and on nothing that this output writes.
+    if (output.readStates.length > 0) {
+      reads.confirmed(output.readStates, storage.appliedIndex());
+    }
+    return processor.process(output);
+  }
+
+  /**
+   * Steps, sends and applies whatever needs nothing from the sync of new entries, until that ends.
+   * `docs/decisions/syncs.md` has the safety argument.
+   */
+  async #workBeside(writing: Promise<unknown>): Promise<void> {
+    const { core, storage, yieldToIo } = this.#dependencies;
+    const applies = storage.appliesDuringSync === true;
+    let isWritten = false;
+    const end = (): void => {
+      isWritten = true;
+      this.#wakeUpBeside.ring();
+    };
+    writing.then(end, end);
+    while (!isWritten && !this.#isStopping && this.turnMs < this.#besideMsMax) {
+      this.#wakeUpBeside.clear();
+      this.#routeBeside();
+      const output = core.processBeside({ applies });
+      if (output !== null) {
+        await this.#process(output);
+        this.#advanceApply(output);
+      }
+      if (output === null || output.committedEntries.length === 0) {
+        await this.#wakeUpBeside.wait();
+      }
+      await (isWritten ? null : yieldToIo());
+    }
+    await writing;
+  }
+
+  /**
+   * Any other message, and all that follow it, wait for the next turn. So do a leader's proposals,
+   * which could not be synced any sooner, and then share one message to each peer.
+   */
+  #routeBeside(): void {
+    const { core } = this.#dependencies;
+    const mayRoute = (message: Message | undefined): message is Message =>
+      message !== undefined && (message.type === "propose" || core.mayStepBeside(message));
+    for (let next = this.#inbox.peek(); mayRoute(next); next = this.#inbox.peek()) {
+      this.#inbox.shift();
+      this.routeMessage(next);
+    }
+    if (!core.isLeader()) {
+      this.#proposalRouter.routeProposals();
+    }
+    this.#routeReads();
+  }
+
   #finishOutput(light: RaftOutput): null {
-    const { core, serving } = this.#dependencies;
+    const { core, observer } = this.#dependencies;
     this.#advanceApply(light);
     core.finish();
-    this.#observeLeader();
-    serving.observe();
+    observer.finished();
     this.#proposalRouter.release();
     this.#forwarded.release();
     this.#areReadsHeld = false;
     return null;
   }
 
-  /**
-   * Wakes the run loop for a tick. The metric of missed ticks and the verdict on serving are
-   * updated here and not in the loop, because the loop stands still while a write hangs.
-   */
   #passTick(): void {
-    const { metrics, serving } = this.#dependencies;
-    serving.tick(this.turnMs);
-    if (this.#ticks.missedCount > this.#observedMissedTicks) {
-      metrics.ticksMissedTotal.inc(this.#ticks.missedCount - this.#observedMissedTicks);
-      this.#observedMissedTicks = this.#ticks.missedCount;
-    }
+    this.#dependencies.observer.ticked(this.turnMs, this.#ticks.missedCount);
     this.#wakeUp.ring();
   }
 
   #receiveMessage(message: Message): void {
-    const { metrics, serving, slowDisk } = this.#dependencies;
-    serving.received(message);
-    slowDisk.received(message);
+    const { metrics, observer } = this.#dependencies;
+    observer.received(message);
     if (!this.#inbox.push(message, messageBytes(message))) {
       metrics.messagesDroppedTotal.inc();
     }
@@ -447,8 +454,8 @@ export class MessageRouter {
   }
 
   #routeReads(): void {
-    const { core, reads, earlyReads } = this.#dependencies;
-    if (!reads.isRoundDue(earlyReads) || this.#areReadsHeld) {
+    const { core, reads } = this.#dependencies;
+    if (!reads.isRoundDue || this.#areReadsHeld) {
       return;
     }
     const stepped = core.readIndex(reads.beginRound());
@@ -466,7 +473,7 @@ export class MessageRouter {
   }
 
   #hasWork(): boolean {
-    const { core, reads, earlyReads, transfers } = this.#dependencies;
+    const { core, reads, transfers } = this.#dependencies;
     return (
       this.#inbox.size > 0 ||
       this.#configChanges.length > 0 ||
@@ -474,28 +481,9 @@ export class MessageRouter {
       transfers.isStartDue ||
       this.#proposalRouter.hasWork ||
       this.#forwarded.hasWork ||
-      (reads.isRoundDue(earlyReads) && !this.#areReadsHeld) ||
+      (reads.isRoundDue && !this.#areReadsHeld) ||
       core.hasReady()
     );
-  }
-
-  #observeLeader(): void {
-    const { core, reads, earlyReads, metrics, logger, leadership } = this.#dependencies;
-    const leader = core.leader();
-    leadership?.observe(leader, core.term());
-    if (leader === this.#observedLeader) {
-      return;
-    }
-    this.#observedLeader = leader;
-    metrics.leaderChangesTotal.inc();
-    if (leader !== null) {
-      metrics.leadersFoundTotal.inc();
-    }
-    logger.info("the leader changed", { leader, term: core.term() });
-    // The leader has changed, so a ReadIndex request that was sent to the old leader may never be
-    // answered. Give it up, so that the waiting reads start a new one.
-    reads.abandonRound();
-    earlyReads.abandonRound();
   }
 
   #observeTransfers(): void {
@@ -503,19 +491,5 @@ export class MessageRouter {
     if (transfers.isAnyPending) {
       transfers.observe(core.status());
     }
-  }
-
-  #observe(): void {
-    const { core, storage, proposals, serving, metrics } = this.#dependencies;
-    metrics.inboxDepth.set(this.#inbox.size);
-    metrics.proposalsPending.set(proposals.pendingCount);
-    metrics.term.set(core.term());
-    metrics.commitIndex.set(core.commit());
-    metrics.appliedIndex.set(storage.appliedIndex());
-    metrics.logEntries.set(storage.lastIndex() + 1 - storage.firstIndex());
-    metrics.logBytes.set(storage.logSizes().bytes);
-    metrics.isLeader.set(core.isLeader() ? 1 : 0);
-    metrics.hasLeader.set(core.leader() === null ? 0 : 1);
-    metrics.canServe.set(serving.verdict.kind === "serving" ? 1 : 0);
   }
 }

@@ -14,7 +14,6 @@ import { type AppliedListener, OutputProcessor } from "../core/output-processor.
 import { PeerDirectory } from "../core/members/peer-directory.ts";
 import { Proposals } from "../core/requests/proposals.ts";
 import { RaftCore } from "../core/raft-core.ts";
-import { EarlyReads } from "../core/requests/early-reads.ts";
 import { QueryGate } from "../core/requests/query-gate.ts";
 import { Reads } from "../core/requests/reads.ts";
 import { drawStartNonce } from "../core/requests/request-id.ts";
@@ -28,8 +27,8 @@ import { DEFAULT_RAFT_CONFIG, type RaftConfig } from "../raft/index.ts";
 import { yieldToIo } from "../utils/clock.ts";
 import { NO_CRASH_POINTS } from "../utils/crash-point.ts";
 import { DeadlineTimers } from "../utils/deadline.ts";
+import { LoopObserver } from "./loop-observer.ts";
 import { MessageRouter } from "./message-router.ts";
-import { TurnPacer } from "./turn-pacer.ts";
 
 /**
  * The most log entries that a learner may lag behind the leader and still be promoted to a voter.
@@ -50,8 +49,6 @@ const DEADLINE_STEP_MS = 10;
  * How long a leader with a slow disk waits for its transfer, each step of which waits for a sync.
  */
 const SLOW_TRANSFER_MS = 30_000;
-/** An early round of reads waits for other reads, but not for writes. */
-const NO_PROPOSALS = { queuedCount: 0, pendingCount: 0 };
 
 /** The parts of one node, already connected to each other. `RaftNode` starts and stops them. */
 export interface NodeParts {
@@ -218,25 +215,17 @@ export function createNodeParts(
     { core, storage, transport, clock, logger },
   );
   const leadership = new LeadershipListeners({ nodeId, term: core.term() });
-  const yields = { yieldToIo: dependencies.yieldToIo ?? yieldToIo };
-  const readPacer = new TurnPacer({ reads, proposals: NO_PROPOSALS, clock, ...yields });
-  const earlyReads = new EarlyReads(
-    {
-      nodeId,
-      isEnabled: config.earlyReads === true,
-      electionMs: config.electionTicks * options.tickMs,
-      retryTicks: readRetryTicks(config),
-    },
-    {
-      core,
-      reads,
-      storage,
-      send: (messages) => processor.sendEarly(messages),
-      gather: () => readPacer.beforeTurn(true),
-      wake: () => router.wake(),
-      clock,
-    },
-  );
+  const observer = new LoopObserver({
+    ...requests,
+    core,
+    storage,
+    leadership,
+    serving,
+    slowDisk,
+    inboxSize: () => router.inboxSize,
+    logger,
+    metrics,
+  });
   const router: MessageRouter = new MessageRouter(
     {
       nodeId,
@@ -247,12 +236,9 @@ export function createNodeParts(
     {
       ...requests,
       electionGuard,
-      leadership,
-      earlyReads,
       core,
       processor,
-      serving,
-      slowDisk,
+      observer,
       replication: new StalledReplication(config, { core, storage, logger }),
       peers,
       formats,
@@ -260,7 +246,7 @@ export function createNodeParts(
       compactor,
       storage,
       clock,
-      ...yields,
+      yieldToIo: dependencies.yieldToIo ?? yieldToIo,
       logger,
       metrics,
       crashPoint,
@@ -308,7 +294,7 @@ function createRequests(
         nodeId,
         startNonce,
         pendingMax: limits.readsPendingMax,
-        retryTicks: readRetryTicks(options),
+        retryTicks: Math.max(2, Math.ceil(options.electionTicks / 2)),
       },
       { deadlines, metrics },
     ),
@@ -316,10 +302,6 @@ function createRequests(
     jointExits: new JointExits({ deadlines }),
     loopTasks: new LoopTasks(),
   };
-}
-
-function readRetryTicks({ electionTicks }: { readonly electionTicks: number }): number {
-  return Math.max(2, Math.ceil(electionTicks / 2));
 }
 
 function createListener(

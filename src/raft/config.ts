@@ -132,10 +132,7 @@ export interface RaftConfig {
    * complete configuration that does not name it.
    */
   readonly followersConfirmReads?: boolean;
-  /**
-   * If true, the node confirms linearizable reads beside its run loop where that is safe, so that
-   * they wait for no sync. The algorithm itself does not use this option.
-   */
+  /** @deprecated This has no effect, because reads never wait for the sync of new entries. */
   readonly earlyReads?: boolean;
   /**
    * A leader that steps down because it hears no quorum tells one of the silent voters to campaign
@@ -190,7 +187,6 @@ export const DEFAULT_RAFT_CONFIG: Omit<RaftConfig, "nodeId" | "applied"> = {
   batchAppend: true,
   quietCommits: true,
   followersConfirmReads: true,
-  earlyReads: true,
   commitInVotes: true,
   lightReady: true,
   termsSkippedMax: 0,

@@ -10,8 +10,8 @@ export type { Message, MessageOf, MessageType } from "./message.ts";
 export type { ProgressStatus, Shortfall } from "./progress.ts";
 export { hasQuorum } from "./quorum.ts";
 export { type Proposal, RawNode } from "./raw-node.ts";
-export type { ReadStanding } from "./read-standing.ts";
 export type {
+  AppendReady,
   LightReady,
   ReadState,
   Ready,

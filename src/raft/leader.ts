@@ -542,7 +542,10 @@ function sendTimeoutNow(raft: Raft, to: NodeId): void {
 
 /** Commits what a quorum has acknowledged; returns true if the commit index has increased. */
 export function maybeCommit(raft: Raft, role: LeaderRole): boolean {
-  const index = jointCommittedIndex(raft.confState, role.matchIndexes);
+  const index = Math.min(
+    jointCommittedIndex(raft.confState, role.matchIndexes),
+    raft.log.commitMax,
+  );
   if (!raft.log.maybeCommit({ term: raft.term, index })) {
     return false;
   }

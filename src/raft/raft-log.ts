@@ -41,6 +41,11 @@ export class RaftLog {
    * handed out for applying until that snapshot is installed.
    */
   isStateMissing = false;
+  /**
+   * While a leader is stepped during a sync, it commits nothing beyond its own durable entries.
+   * Raft would allow more, but every read would then have to wait for that sync.
+   */
+  commitMax: LogIndex = Infinity;
   readonly #storage: RaftStorage;
   readonly #logger: RaftLogger;
   readonly #maxApplyingBytes: number;
@@ -113,6 +118,17 @@ export class RaftLog {
     const term = this.term(index);
     assert(term !== null, "the last entry, index {}, has no term", index);
     return { term, index };
+  }
+
+  /** Returns true if new entries wait to be stored, and replace nothing that is stored. */
+  onlyGrows(): boolean {
+    const { unstable } = this;
+    return (
+      unstable.hasNextEntries() &&
+      unstable.snapshot === null &&
+      unstable.offsetInProgress === unstable.offset &&
+      unstable.offset === this.#storage.lastIndex() + 1
+    );
   }
 
   matches(id: EntryId): boolean {

@@ -8,8 +8,7 @@ import { type ProposedEntry, propose, sendWaitingReads, standAside } from "./lea
 import { isMember } from "./membership.ts";
 import type { Message } from "./message.ts";
 import { Raft } from "./raft.ts";
-import { agreesUpTo, type ReadStanding, readStandingOf } from "./read-standing.ts";
-import type { LightReady, Ready, SoftState } from "./ready.ts";
+import type { AppendReady, LightReady, Ready, SideReady, SoftState } from "./ready.ts";
 import { ignored, type ProposeResult, STEPPED, type StepResult } from "./results.ts";
 import { describeStatus, type RaftStatus } from "./status.ts";
 import { appliedTo, persisted, startCampaign, step, tick } from "./step.ts";
@@ -84,6 +83,16 @@ const RESPONSE_TYPES: ReadonlySet<Message["type"]> = new Set([
   "readIndexResponse",
 ]);
 
+/** Within one term, these message types change no role and no vote. */
+const STEADY_TYPES: ReadonlySet<Message["type"]> = new Set([
+  "append",
+  "appendResponse",
+  "heartbeat",
+  "heartbeatResponse",
+  "readIndex",
+  "readIndexResponse",
+]);
+
 /** The message types that are sent without a term. */
 const TERMLESS_TYPES: ReadonlySet<Message["type"]> = new Set(["propose", "readIndex"]);
 
@@ -96,7 +105,8 @@ const TERMLESS_TYPES: ReadonlySet<Message["type"]> = new Set(["propose", "readIn
  *   advanceAppend(ready) -> apply committedEntries of both, send the light ready's messages ->
  *   advanceApply()
  *
- * One Ready is outstanding at a time.
+ * One Ready is outstanding at a time. `readyToAppend` and `readyBeside` are an addition, which lets
+ * the host go on while the log is being synced.
  */
 export class RawNode {
   readonly #raft: Raft;
@@ -343,6 +353,63 @@ export class RawNode {
   }
 
   /**
+   * Takes the place of `ready` if all that has to be stored is commands at the end of the log, and
+   * otherwise returns null. Until `advanceAppend`, the host may then step what `mayStepBeside`
+   * allows, and call `readyBeside`. `docs/decisions/syncs.md` argues why each condition is needed.
+   */
+  readyToAppend(): AppendReady | null {
+    assert(this.#outstanding === null, "Ready {} is still outstanding", this.#readyNumber);
+    const raft = this.#raft;
+    const { log } = raft;
+    const isSteady =
+      raft.term === this.#hardState.term &&
+      raft.vote === this.#hardState.vote &&
+      this.#changedSoftState() === null;
+    const entries = isSteady && log.onlyGrows() ? log.unstable.nextEntries() : null;
+    // A change of membership must be stored together with the commit index that came with it.
+    if (entries === null || entries.some(({ type }) => type !== "normal")) {
+      return null;
+    }
+    this.#prepare();
+    const { own, promises } = this.#takeAfterAppend();
+    log.commitMax = log.unstable.offset - 1;
+    log.unstable.acceptInProgress();
+    this.#readyNumber += 1;
+    const number = this.#readyNumber;
+    this.#outstanding = {
+      number,
+      term: raft.term,
+      last: log.lastEntryId(),
+      snapshotIndex: null,
+      ownMessages: own,
+      lastCommitted: null,
+    };
+    return { number, entries, messages: this.#takeImmediate(), persistedMessages: promises };
+  }
+
+  /** Returns true if this message can change neither the term, nor the vote, nor the role. */
+  mayStepBeside({ type, term }: Message): boolean {
+    return STEADY_TYPES.has(type) && (term === 0 || term === this.#raft.term);
+  }
+
+  /**
+   * Returns the work that needs nothing from the outstanding AppendReady. Committed entries are
+   * only included if the host `applies` them now.
+   */
+  readyBeside({ applies }: { readonly applies: boolean }): SideReady {
+    const raft = this.#raft;
+    const { log } = raft;
+    this.#prepare();
+    const committed = applies ? log.nextCommittedEntries(false) : [];
+    // A change of membership can end this node's role, and its batch is synced.
+    const change = committed.findIndex(({ type }) => type !== "normal");
+    const committedEntries = change === -1 ? committed : committed.slice(0, change);
+    log.acceptApplying(committedEntries, false);
+    this.#noteStoredCommit(committedEntries.at(-1)?.index ?? 0);
+    return { messages: this.#takeImmediate(), readStates: raft.takeReadStates(), committedEntries };
+  }
+
+  /**
    * Reports that `ready` is durable, its snapshot installed and its committed entries applied.
    * Entries that the returned LightReady commits need their own `advanceApply`.
    */
@@ -359,7 +426,7 @@ export class RawNode {
    * Reports that `ready` is durable and its snapshot installed. From now on, this node's own votes
    * and acknowledgements in it count.
    */
-  advanceAppend(ready: Ready): LightReady {
+  advanceAppend(ready: Pick<Ready, "number">): LightReady {
     const outstanding = this.#outstanding;
     assert(
       outstanding !== null && outstanding.number === ready.number,
@@ -368,6 +435,7 @@ export class RawNode {
       outstanding?.number ?? null,
     );
     this.#outstanding = null;
+    this.#raft.log.commitMax = Infinity;
     this.#durableTerm = this.#hardState.term;
     for (const message of outstanding.ownMessages) {
       step(this.#raft, message);
@@ -410,20 +478,6 @@ export class RawNode {
   get hasUnconfirmedReads(): boolean {
     const { role } = this.#raft;
     return role.name === "leader" && role.reads.newestSequence() > 0;
-  }
-
-  /** True if the next Ready will have committed entries. */
-  get hasEntriesToApply(): boolean {
-    return this.#raft.log.hasNextCommittedEntries(!this.#lightReady);
-  }
-
-  /** This and `agreesUpTo` change nothing, and may be called while a Ready is outstanding. */
-  readStanding(): ReadStanding | null {
-    return readStandingOf(this.#raft, this.#durableTerm);
-  }
-
-  agreesUpTo(index: LogIndex): boolean {
-    return agreesUpTo(this.#raft, index);
   }
 
   // Internal steps.
@@ -543,14 +597,21 @@ export class RawNode {
     return this.#raft.role.name === "leader" && this.#durableTerm === this.#raft.term;
   }
 
-  #takeLightReady(): LightReady {
-    const raft = this.#raft;
-    const commit = raft.log.committed;
-    const commitIndex = commit === this.#hardState.commit ? null : commit;
-    if (commitIndex !== null) {
-      const { term, vote } = this.#hardState;
+  /** Notes that the host is about to store a commit index. Returns false if it is not new. */
+  #noteStoredCommit(commit: LogIndex): boolean {
+    const { term, vote, commit: stored } = this.#hardState;
+    if (commit > stored) {
       this.#hardState = { term, vote, commit };
     }
+    return commit > stored;
+  }
+
+  #takeLightReady(): LightReady {
+    const { committed, unstable } = this.#raft.log;
+    // A follower may have received and committed further entries during the sync. The stored commit
+    // index must not pass the stored log.
+    const commit = Math.min(committed, unstable.offset - 1);
+    const commitIndex = this.#noteStoredCommit(commit) ? commit : null;
     const committedEntries = this.#takeCommittedEntries();
     const messages = this.#maySendAtOnce() ? this.#takeImmediate() : NO_MESSAGES;
     return { commitIndex, committedEntries, messages };

@@ -83,3 +83,20 @@ export interface LightReady {
   readonly committedEntries: readonly Entry[];
   readonly messages: readonly Message[];
 }
+
+/** A Ready that only adds commands to the log. It must be synced, and stores no HardState. */
+export interface AppendReady {
+  readonly number: number;
+  readonly entries: readonly Entry[];
+  /** These may be sent at once, even by a follower, because they promise only the stored term. */
+  readonly messages: readonly Message[];
+  readonly persistedMessages: readonly Message[];
+}
+
+/** The work that is possible while an AppendReady is being synced. */
+export interface SideReady {
+  readonly messages: readonly Message[];
+  readonly readStates: readonly ReadState[];
+  /** These entries were durable on this node before the sync began. */
+  readonly committedEntries: readonly Entry[];
+}

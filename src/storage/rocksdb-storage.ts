@@ -47,6 +47,7 @@ import {
   isFilled,
   isSameAssignment,
   type LogBounds,
+  isOnlyAppend,
   stateApplied,
   stateAssigned,
   stateCompacted,
@@ -90,6 +91,7 @@ const FROZEN_KEPT_MS = 1000;
  */
 export class RocksDbStorage implements Storage {
   readonly checks: StoreChecks;
+  readonly appliesDuringSync = true;
   readonly #options: RocksDbStorageOptions;
   readonly #logger: Logger;
   readonly #metrics: StorageMetrics | null;
@@ -307,7 +309,8 @@ export class RocksDbStorage implements Storage {
 
   async writeBatch(operations: PersistOperations): Promise<void> {
     this.#checkOpen();
-    this.#latch.enter("writeBatch");
+    const name = isOnlyAppend(this.#state, operations) ? "append" : "writeBatch";
+    this.#latch.enter(name);
     try {
       const { snapshot, entries } = operations;
       const before = this.#state;
@@ -345,7 +348,7 @@ export class RocksDbStorage implements Storage {
       this.#termRuns.append(entries);
       this.#window.append(entries);
       this.#sizes.append(entries);
-      this.#become(next);
+      this.#become(name === "append" ? { ...this.#state, log: next.log } : next);
       if (snapshot !== null) {
         this.#generationHighest = Math.max(this.#generationHighest, snapshot.generation);
         this.#values.readers.rowsReplaced();
@@ -361,7 +364,7 @@ export class RocksDbStorage implements Storage {
         await this.#values.installed(next.log);
       }
     } finally {
-      this.#latch.leave();
+      this.#latch.leave(name);
     }
   }
 
@@ -378,7 +381,8 @@ export class RocksDbStorage implements Storage {
       this.#crashPoint("before-apply");
       await this.#measured("apply", writes, { sync: operations.confState !== null });
       this.#crashPoint("after-apply");
-      this.#become(next);
+      // An append may have ended meanwhile.
+      this.#become(next.log === this.#state.log ? next : { ...next, log: this.#state.log });
       // Applied log entries are removed from the in-memory cache, since only a lagging peer needs
       // them again. If they were kept, each would live long enough for V8's garbage collector to
       // move it twice.
@@ -388,7 +392,7 @@ export class RocksDbStorage implements Storage {
         this.#values.collectSoon();
       }
     } finally {
-      this.#latch.leave();
+      this.#latch.leave("apply");
     }
   }
 

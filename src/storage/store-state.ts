@@ -81,6 +81,20 @@ export function truncatedFrom(bounds: LogBounds, entries: readonly Entry[]): Log
   return first === undefined || first.index > bounds.lastIndex ? null : first.index;
 }
 
+/**
+ * Returns true if a batch only adds entries to the end of the log. It then changes no record that
+ * applying entries changes, so the two writes may overlap.
+ */
+export function isOnlyAppend({ log }: StoreState, operations: PersistOperations): boolean {
+  const { entries, hardState, commitIndex, snapshot } = operations;
+  return (
+    entries[0]?.index === log.lastIndex + 1 &&
+    hardState === null &&
+    commitIndex === null &&
+    snapshot === null
+  );
+}
+
 function assertContiguous(entries: readonly Entry[], bounds: LogBounds): void {
   const first = entries[0];
   if (first === undefined) {

@@ -247,6 +247,11 @@ export interface Storage extends RaftStorage {
   writeBatch(operations: PersistOperations): Promise<void>;
   apply(operations: ApplyOperations): Promise<void>;
   /**
+   * True if `apply` may be called while a batch is being written that has nothing but new entries
+   * for the end of the log. Otherwise the store gets only one of these calls at a time.
+   */
+  readonly appliesDuringSync?: boolean;
+  /**
    * Begins to receive a snapshot under a new key prefix, apart from the current state. It may be
    * called at any time and more than once. `formatVersion` is the data format version that the
    * snapshot's cluster uses. If that version supports separate files for large values, such values

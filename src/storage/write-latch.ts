@@ -4,8 +4,8 @@ import type { Pending } from "../utils/pending.ts";
 import { StorageError } from "./types.ts";
 
 /**
- * Two rules that every store keeps: only one write runs at a time, and after a failed write there
- * are no more.
+ * Two rules that every store keeps: only one write runs at a time, except that entries may be
+ * applied while later ones are appended, and after a failed write there are no more.
  *
  * A failed write may or may not be on disk, and the kernel may have dropped the pages that an fsync
  * could not write. A later write that "succeeds" would be acknowledged although data before it is
@@ -14,6 +14,7 @@ import { StorageError } from "./types.ts";
 export class WriteLatch {
   #failure: StorageError | null = null;
   #inFlight: string | null = null;
+  #isAppending = false;
   readonly #running = new NumberMap<Promise<unknown>>();
 
   /** The error of the first failed write, or null. */
@@ -33,24 +34,32 @@ export class WriteLatch {
     try {
       return await work();
     } finally {
-      this.leave();
+      this.leave(name);
     }
   }
 
   /** Like `exclusive`, for the writes of every request. The caller must call `leave` afterwards. */
   enter(name: string): void {
-    assert(
-      this.#inFlight === null,
-      "one write at a time: {} was called while {} is in flight",
-      name,
-      this.#inFlight,
-    );
+    const other = this.#inFlight ?? (this.#isAppending && name !== "apply" ? "append" : null);
+    assert(other === null, "one write at a time: {} was called while {} is in flight", name, other);
     this.check();
-    this.#inFlight = name;
+    if (name === "append") {
+      this.#isAppending = true;
+    } else {
+      this.#inFlight = name;
+    }
   }
 
-  leave(): void {
-    this.#inFlight = null;
+  leave(name: string): void {
+    if (name === "append") {
+      this.#isAppending = false;
+    } else {
+      this.#inFlight = null;
+    }
+  }
+
+  get isAppending(): boolean {
+    return this.#isAppending;
   }
 
   /**

@@ -1,21 +1,21 @@
-/** Adds up the time of operations that run one after another. */
+/** Adds up the time in which at least one operation runs. */
 export class BusyTime {
   #finishedMs = 0;
   #sinceMs = 0;
-  #isBusy = false;
+  #runningCount = 0;
 
   get isBusy(): boolean {
-    return this.#isBusy;
+    return this.#runningCount > 0;
   }
 
   begin(nowMs: number): void {
-    this.#sinceMs = nowMs;
-    this.#isBusy = true;
+    this.#sinceMs = this.isBusy ? this.#sinceMs : nowMs;
+    this.#runningCount += 1;
   }
 
   end(nowMs: number): void {
-    this.#finishedMs = this.totalMs(nowMs);
-    this.#isBusy = false;
+    this.#finishedMs = this.#runningCount === 1 ? this.totalMs(nowMs) : this.#finishedMs;
+    this.#runningCount -= 1;
   }
 
   /** The total includes the running operation, so that one that hangs shows before it ends. */
@@ -25,6 +25,6 @@ export class BusyTime {
 
   /** How long the running operation has taken so far; 0 between operations. */
   runningMs(nowMs: number): number {
-    return this.#isBusy ? nowMs - this.#sinceMs : 0;
+    return this.isBusy ? nowMs - this.#sinceMs : 0;
   }
 }

@@ -3,7 +3,7 @@ import type { DeadlineTimers } from "../../utils/deadline.ts";
 import type { NodeMetrics } from "../node-metrics.ts";
 import { NumberMap } from "../../utils/number-map.ts";
 import { RaftError } from "../errors.ts";
-import { REQUEST_ID_BYTES, RequestIds } from "./request-id.ts";
+import { RequestIds } from "./request-id.ts";
 import { type GiveUpReason, type WaitLimits, Waiter } from "./waiter.ts";
 
 interface ReadWaiter {
@@ -34,16 +34,10 @@ export interface ReadsDependencies {
   readonly metrics: NodeMetrics;
 }
 
-/** The context of an early round is a request id with one more byte. */
-export function isEarlyContext(context: Uint8Array): boolean {
-  return context.length === REQUEST_ID_BYTES + 1;
-}
-
 /**
- * Linearizable reads by ReadIndex (thesis 6.4). Waiting reads share a round. At most one ordinary
- * round is in progress in the algorithm, and one early round in `EarlyReads`. Rounds have sequence
- * numbers that are never reused, not even after a restart: a late response to a reused number would
- * allow a stale read.
+ * Linearizable reads by ReadIndex (thesis 6.4). Waiting reads share a round, and at most one round
+ * is in progress. Rounds have sequence numbers that are never reused, not even after a restart: a
+ * late response to a reused number would allow a stale read.
  */
 export class Reads {
   readonly #options: ReadsOptions;
@@ -57,7 +51,6 @@ export class Reads {
   #unconfirmedCount = 0;
   #isRoundRequested = false;
   #lastBegunRound = 0;
-  #appliedIndex: LogIndex = 0;
   readonly #lastConfirmed = { round: 0, index: 0 };
 
   constructor(options: ReadsOptions, dependencies: ReadsDependencies) {
@@ -71,18 +64,12 @@ export class Reads {
     return this.#waiters.size;
   }
 
-  get hasUnconfirmed(): boolean {
-    return this.#unconfirmedCount > 0;
+  /** True if a round is needed and none is in progress. */
+  get isRoundDue(): boolean {
+    return this.#round === null && (this.#isRoundRequested || this.#unconfirmedCount > 0);
   }
 
-  /** Returns true if an ordinary round is needed and none is in progress. */
-  isRoundDue(early: { readonly takesReads: boolean }): boolean {
-    return (
-      this.#round === null && (this.#isRoundRequested || (this.hasUnconfirmed && !early.takesReads))
-    );
-  }
-
-  /** The newest ordinary round that was confirmed, with its read index. Both are 0 at first. */
+  /** The newest round that was confirmed, with its read index. Both are 0 at first. */
   get lastConfirmed(): { readonly round: number; readonly index: LogIndex } {
     return this.#lastConfirmed;
   }
@@ -133,34 +120,15 @@ export class Reads {
    * identifies the round.
    */
   beginRound(): Uint8Array {
-    const round = this.#nextRound();
+    const round = this.#ids.nextSequence();
+    for (const waiter of this.#waiters.values()) {
+      waiter.joinedRound ??= round;
+    }
     this.#round = round;
     this.#lastBegunRound = round;
     this.#isRoundRequested = false;
     this.#roundAgeTicks = 0;
     return this.#ids.encode(round);
-  }
-
-  beginEarlyRound(): { readonly number: number; readonly context: Uint8Array } {
-    const number = this.#nextRound();
-    const context = new Uint8Array(REQUEST_ID_BYTES + 1);
-    context.set(this.#ids.encode(number));
-    return { number, context };
-  }
-
-  /** Returns the number of an early round, or null if this run of the node has not begun it. */
-  earlyRoundOf(context: Uint8Array): number | null {
-    return this.#ids.sequenceOf(context.slice(0, REQUEST_ID_BYTES));
-  }
-
-  /** An early round serves reads, but is not shown in `lastConfirmed`: the loop may be stuck. */
-  confirmedEarly(
-    { round, index }: { readonly round: number; readonly index: LogIndex },
-    appliedIndex: LogIndex,
-  ): void {
-    this.#confirmWaiters(round, index);
-    // In the middle of a turn, the storage may have rows that the state machine has not taken up.
-    this.applied(Math.min(appliedIndex, this.#appliedIndex));
   }
 
   /**
@@ -200,7 +168,6 @@ export class Reads {
    * now applied.
    */
   applied(index: LogIndex): void {
-    this.#appliedIndex = index;
     if (this.#waiters.size === this.#unconfirmedCount) {
       return;
     }
@@ -232,14 +199,6 @@ export class Reads {
     }
   }
 
-  #nextRound(): number {
-    const round = this.#ids.nextSequence();
-    for (const waiter of this.#waiters.values()) {
-      waiter.joinedRound ??= round;
-    }
-    return round;
-  }
-
   #confirmRound(round: number, index: LogIndex): void {
     if (this.#round !== null && round >= this.#round) {
       this.#round = null;
@@ -248,10 +207,6 @@ export class Reads {
       this.#lastConfirmed.round = round;
       this.#lastConfirmed.index = index;
     }
-    this.#confirmWaiters(round, index);
-  }
-
-  #confirmWaiters(round: number, index: LogIndex): void {
     for (const waiter of this.#waiters.values()) {
       if (waiter.readIndex === null && waiter.joinedRound !== null && waiter.joinedRound <= round) {
         waiter.readIndex = index;

@@ -17,6 +17,7 @@ import { MemoryDisk, type MemoryImage } from "./memory-disk.ts";
 import { OrderedRows } from "../../model/ordered-rows.ts";
 import {
   createStoreState,
+  isOnlyAppend,
   isSameAssignment,
   stateApplied,
   stateAssigned,
@@ -62,6 +63,7 @@ export interface MemoryStorageDependencies {
  * has the same contract and errors as the durable one, and passes the same tests.
  */
 export class MemoryStorage implements Storage {
+  readonly appliesDuringSync = true;
   readonly #disk: MemoryDisk;
   readonly #beforeWrite: BeforeMemoryWrite;
   readonly #crashPoint: CrashPointHook<StorageCrashPoint>;
@@ -178,10 +180,14 @@ export class MemoryStorage implements Storage {
   }
 
   async writeBatch(operations: PersistOperations): Promise<void> {
-    await this.#write("writeBatch", async () => {
+    const isAppend = isOnlyAppend(this.#image.state, operations);
+    await this.#write(isAppend ? "append" : "writeBatch", async () => {
       const image = imagePersisted(this.#image, operations);
       this.#crashPoint("before-persist");
-      await this.#commit(image, operations.mustSync, operations.entries.length);
+      const { mustSync, entries } = operations;
+      await (isAppend
+        ? this.#append(image, operations)
+        : this.#commit(image, mustSync, entries.length));
       this.#crashPoint("after-persist-write");
       if (operations.snapshot !== null) {
         this.#sizes.clear();
@@ -195,7 +201,8 @@ export class MemoryStorage implements Storage {
       const state = stateApplied(this.#image.state, operations);
       const rows = this.#image.rows.written(operations.stateWrites);
       this.#crashPoint("before-apply");
-      await this.#commit({ ...this.#image, state, rows }, operations.confState !== null);
+      const [image, sync] = [{ ...this.#image, state, rows }, operations.confState !== null];
+      await (this.#latch.isAppending ? this.#applyBeside(image, sync) : this.#commit(image, sync));
       this.#crashPoint("after-apply");
     });
   }
@@ -326,6 +333,26 @@ export class MemoryStorage implements Storage {
     this.#disk.write(this.#image, { sync });
   }
 
+  /** As on a real disk, the sync does not cover the entries that are applied while it runs. */
+  async #append(image: MemoryImage, { mustSync, entries }: PersistOperations): Promise<void> {
+    const before = this.#image.state;
+    this.#disk.begin(image, entries.length);
+    await this.#latch.run(() => this.#beforeWrite({ sync: mustSync }));
+    this.#disk.end();
+    const hasApplied = this.#image.state !== before;
+    this.#image = withLogOf(image, this.#image);
+    this.#disk.write(hasApplied ? image : this.#image, { sync: mustSync });
+    if (hasApplied) {
+      this.#disk.write(this.#image, { sync: false });
+    }
+  }
+
+  async #applyBeside(image: MemoryImage, sync: boolean): Promise<void> {
+    await this.#latch.run(() => this.#beforeWrite({ sync }));
+    this.#image = { ...withLogOf(this.#image, image), staged: this.#image.staged };
+    this.#disk.write(this.#image, { sync });
+  }
+
   async #writeStaged(generation: number, rows: OrderedRows | null): Promise<void> {
     this.#checkOpen();
     await this.#latch.run(async () => {
@@ -356,6 +383,10 @@ function createImage(storeId: string): MemoryImage {
     rows: OrderedRows.EMPTY,
     staged: new Map(),
   };
+}
+
+function withLogOf({ state, entries, entryCount }: MemoryImage, rest: MemoryImage): MemoryImage {
+  return { ...rest, state: { ...rest.state, log: state.log }, entries, entryCount };
 }
 
 function imagePersisted(image: MemoryImage, operations: PersistOperations): MemoryImage {

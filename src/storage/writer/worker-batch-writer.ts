@@ -38,7 +38,8 @@ function createWorker(workerData: WriterThreadData): Worker {
 /**
  * A batch writer that never blocks the calling thread during a sync. If no write is in progress,
  * the calling thread writes small batches itself, since that only copies memory. All other batches
- * go to a worker thread that shares the open database.
+ * go to a worker thread that shares the open database. That includes the batches during a sync,
+ * because a file system can make a write wait for the sync of its file.
  */
 export class WorkerBatchWriter implements BatchWriter {
   readonly #db: RocksDb;
@@ -49,6 +50,10 @@ export class WorkerBatchWriter implements BatchWriter {
   readonly #exited: Promise<void>;
   #failure: StorageError | null = null;
   #stopping = false;
+  /** True while the thread pool syncs the write-ahead log. */
+  #isSyncing = false;
+  /** The requests that are held back until RocksDB's own sync has ended, or null if none runs. */
+  #held: (() => void)[] | null = null;
 
   private constructor(db: RocksDb, worker: Worker, wal: WalSync) {
     this.#db = db;
@@ -83,7 +88,7 @@ export class WorkerBatchWriter implements BatchWriter {
 
   write(operations: readonly WriteOperation[], options: { readonly sync: boolean }): Pending {
     const { sync } = options;
-    if (this.#pending.length === 0 && isSmall(operations)) {
+    if (this.#pending.length === 0 && !this.#isSyncing && isSmall(operations)) {
       this.#checkAlive();
       if (!sync) {
         this.#db.write(operations, options);
@@ -110,7 +115,7 @@ export class WorkerBatchWriter implements BatchWriter {
     if (!this.#stopping) {
       this.#stopping = true;
       this.#worker.ref();
-      this.#post({ kind: "stop" }, []);
+      this.#send({ kind: "stop" }, []);
     }
     await this.#exited;
     this.#wal.leave();
@@ -131,7 +136,18 @@ export class WorkerBatchWriter implements BatchWriter {
         return null;
       }
       const { lastSequence } = this.#db;
-      return this.#wal.sync().then(() => this.#db.syncedThrough(lastSequence), fail);
+      const syncing = this.#wal.sync();
+      this.#isSyncing = true;
+      return syncing.then(
+        () => {
+          this.#isSyncing = false;
+          this.#db.syncedThrough(lastSequence);
+        },
+        (error: unknown) => {
+          this.#isSyncing = false;
+          fail(error);
+        },
+      );
     } catch (error) {
       return fail(error);
     }
@@ -139,9 +155,20 @@ export class WorkerBatchWriter implements BatchWriter {
 
   async #request(request: WriterRequest, transfer: readonly ArrayBuffer[]): Promise<void> {
     this.#checkAlive();
-    this.#post(request, transfer);
+    const isSynced = request.kind === "write" && request.sync;
+    this.#send(request, transfer);
     this.#worker.ref();
-    await this.#wait(request.kind === "write" && request.sync);
+    await this.#wait(isSynced);
+  }
+
+  /** Nothing follows a synced write until it has been answered, so that its file can be opened. */
+  #send(request: WriterRequest, transfer: readonly ArrayBuffer[]): void {
+    if (this.#held !== null) {
+      this.#held.push(() => this.#send(request, transfer));
+      return;
+    }
+    this.#worker.postMessage(request, transfer);
+    this.#held = request.kind === "write" && request.sync ? [] : null;
   }
 
   #wait(isSynced = false): Promise<void> {
@@ -150,28 +177,35 @@ export class WorkerBatchWriter implements BatchWriter {
     });
   }
 
-  #post(request: WriterRequest, transfer: readonly ArrayBuffer[]): void {
-    this.#worker.postMessage(request, transfer);
-  }
-
   #receive(response: WriterResponse): void {
     const request = this.#pending.shift();
     assert(request !== undefined, "the batch writer's thread answers each request once");
     if (this.#pending.length === 0) {
       this.#worker.unref();
     }
+    if (request.isSynced) {
+      this.#endSyncedWrite(response);
+    }
     if (response.kind === "failed") {
       request.reject(new StorageError(response.message, response.detail));
-      return;
+    } else {
+      request.resolve();
     }
-    if (request.isSynced && this.#pending.length === 0) {
+  }
+
+  #endSyncedWrite(response: WriterResponse): void {
+    if (response.kind !== "failed") {
       // RocksDB has just synced a write itself, so all its write-ahead log files are durable. The
       // newest one is opened now, so that later small writes can be synced through its descriptor.
       // If that were done after the next write, RocksDB might have begun a new file whose folder
       // entry and predecessor were never synced.
       this.#wal.follow();
     }
-    request.resolve();
+    const held = this.#held ?? [];
+    this.#held = null;
+    for (const send of held) {
+      send();
+    }
   }
 
   /**

@@ -256,6 +256,7 @@ export class SimStorage implements Storage {
   /** Reads of this store meet no damage. */
   readonly inner: MemoryStorage;
   readonly checks: SimChecks;
+  readonly appliesDuringSync: boolean;
   readonly #user: VolumeUser;
   readonly #observer: StorageObserver;
   readonly #isSmall: boolean;
@@ -271,6 +272,8 @@ export class SimStorage implements Storage {
     },
   ) {
     this.#isSmall = dependencies.isSmall;
+    // Small volumes also stand for the stores of users, which get one write at a time.
+    this.appliesDuringSync = !dependencies.isSmall;
     this.inner = inner;
     this.checks = dependencies.checks;
     this.#user = dependencies.user;

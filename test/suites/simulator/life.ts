@@ -455,12 +455,6 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
     );
   }
 
-  /** Some lives behave like the releases that know no early reads. */
-  get hasEarlyReads(): boolean {
-    const isOlder = (this.process.place + 2 * this.number) % 7 === 0;
-    return this.#simulation.options.raft.earlyReads === true && !isOlder;
-  }
-
   #nodeOptions(nodeId: NodeId, clusterId: string): RaftNodeOptions {
     const { options } = this.#simulation;
     const raft = this.version > 1 ? { ...options.raft, ...options.raftUpgraded } : options.raft;
@@ -468,7 +462,7 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
       nodeId,
       clusterId,
       tickMs: options.tickMs,
-      raft: { ...raft, earlyReads: this.hasEarlyReads },
+      raft,
       limits: { ...DEFAULT_RAFT_NODE_LIMITS, ...options.limits },
       logRetainEntries: options.logRetainEntries,
       logRetainBytes: options.logRetainBytes,

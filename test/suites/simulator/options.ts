@@ -180,7 +180,6 @@ export function drawOptions(seed: number): SimOptions {
       disableProposalForwarding: random.chance(15),
       batchAppend: random.chance(75),
       quietCommits: new Random(seed).fork("quiet-commits").chance(75),
-      earlyReads: new Random(seed).fork("early-reads").chance(70),
       // Never off: without it a removed node with the longest log keeps the others from electing
       // anybody, as config.ts says.
       commitInVotes: true,

@@ -12,6 +12,7 @@ import { drawOptions, type FaultKind, NO_FAULTS, type SimOptions } from "./optio
  * - `elections`, `reads` and `members`: leave out everything unrelated, so that rare sequences of
  *   events occur within thousands of steps and not millions.
  * - `slow-reads`: like `reads`, with slow syncs, transfers and changes of membership.
+ * - `slow-syncs`: syncs that are slow, hang or fail, with crashes, elections and new members.
  * - `restored`: volumes are restored to older copies.
  * - `in-place`: the operator restores a backup in place. No seed draws it.
  * - `rows`: a row-based state machine, whose clients have sessions and whose rules change. No seed
@@ -34,6 +35,7 @@ export const PROFILES = [
   "elections",
   "reads",
   "slow-reads",
+  "slow-syncs",
   "members",
   "restored",
   "in-place",
@@ -97,6 +99,8 @@ function applyProfile(profile: Profile, options: SimOptions, random: Random): Si
       return focusOnElections(options, random);
     case "reads":
       return focusOnReads(options, random);
+    case "slow-syncs":
+      return focusOnSlowSyncs(options, random);
     case "slow-reads":
       return focusOnSlowReads(focusOnReads(options, random), random);
     case "members":
@@ -181,13 +185,23 @@ function focusOnReads(options: SimOptions, random: Random): SimOptions {
   };
 }
 
-/** The run loops spend most of their time in syncs, so reads are confirmed beside them. */
+/** Nearly everything happens while a sync of new entries is running. */
+function focusOnSlowSyncs(options: SimOptions, random: Random): SimOptions {
+  const tickUs = options.tickMs * 1000;
+  return {
+    ...options,
+    membershipMeanUs: tickUs * random.pick([3, 10, 40]),
+    disk: { ...options.disk, syncMeanUs: tickUs * random.pick([0.2, 0.5, 1]) },
+    faultWeights: { ...options.faultWeights, crash: 12, crashAtPoint: 12, hungDisk: 10, ambush: 4 },
+  };
+}
+
+/** The run loops spend most of their time in syncs, so most reads are confirmed during one. */
 function focusOnSlowReads(options: SimOptions, random: Random): SimOptions {
   const tickUs = options.tickMs * 1000;
   return {
     ...options,
     membershipMeanUs: tickUs * random.pick([10, 40, Number.POSITIVE_INFINITY]),
-    raft: { ...options.raft, earlyReads: true },
     network: { ...options.network, duplicatePercent: 20, stalePercent: random.pick([0, 3, 10]) },
     disk: { ...options.disk, syncMeanUs: tickUs * random.pick([0.1, 0.3, 0.6]) },
     faultWeights: onlyFaults({ leaveBehind: 4, partition: 8, transfer: 4, ambush: 2 }),

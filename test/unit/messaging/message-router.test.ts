@@ -13,7 +13,6 @@ import { PeerDirectory } from "../../../src/core/members/peer-directory.ts";
 import { Proposals } from "../../../src/core/requests/proposals.ts";
 import { RaftCore } from "../../../src/core/raft-core.ts";
 import type { RaftOutput } from "../../../src/core/raft-output.ts";
-import { EarlyReads } from "../../../src/core/requests/early-reads.ts";
 import { Reads } from "../../../src/core/requests/reads.ts";
 import { MessageRouter } from "../../../src/messaging/message-router.ts";
 import { DEFAULT_RAFT_CONFIG, type Message, type StepResult } from "../../../src/raft/index.ts";
@@ -148,15 +147,10 @@ async function setUp(
       ),
       core,
       processor,
-      serving: { tick: ignore, observe: ignore, received: ignore, verdict: { kind: "serving" } },
+      observer: { received: ignore, ticked: ignore, finished: ignore },
       replication: { tick: ignore },
-      slowDisk: { received: ignore },
       proposals,
       reads,
-      earlyReads: new EarlyReads(
-        { nodeId: 1, isEnabled: false, electionMs: 10 * TICK_MS, retryTicks: 5 },
-        { core, reads, storage, send: ignore, gather: () => null, wake: ignore, clock },
-      ),
       transfers: new LeadershipTransfers({ deadlines }),
       peers,
       formats: new FormatAgreement({ nodeId: 1 }, { storage, transport }),

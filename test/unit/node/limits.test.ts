@@ -279,9 +279,7 @@ describe("ticks", () => {
 describe("close", () => {
   it("ends run, closes the transport, and tells apart what was appended", async () => {
     const transport = new FakeTransport();
-    // An early read would be answered before the node is closed.
-    const raft = { earlyReads: false };
-    const { node, storage, running } = await startLeader({ transport, raft });
+    const { node, storage, running } = await startLeader({ transport });
     const gate = new Gate();
     storage.beforeWrite = () => gate.wait();
     const appended = node.propose(bytes("a"), FOREVER);

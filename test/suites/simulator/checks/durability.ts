@@ -1,4 +1,5 @@
 import type { Message } from "../../../../src/raft/index.ts";
+import type { PersistOperations } from "../../../../src/storage/types.ts";
 import type { Life } from "../node.ts";
 import type { World } from "../world.ts";
 import type { Check } from "./check.ts";
@@ -7,6 +8,10 @@ import type { Check } from "./check.ts";
  * `durable-before-send`: nothing of a term is sent before the term is durable, no vote before the
  * vote is, no acknowledgement before the entries are, and no request for votes before the log that
  * it describes is.
+ *
+ * `one-change-beyond-commit`: a stored log has at most one change of membership above the stored
+ * commit index. Otherwise a restarted member could campaign in a configuration that is two changes
+ * old, whose majority need not overlap with the present one.
  */
 export class Durability implements Check {
   readonly #world: World;
@@ -54,6 +59,22 @@ export class Durability implements Check {
         message,
         `it boasts of index ${message.index}, its durable log ends at ${log.lastIndex}`,
       );
+    }
+  }
+
+  persisted(life: Life, { entries }: PersistOperations): void {
+    const { nodeId, storage } = life;
+    if (entries.every(({ type }) => type === "normal")) {
+      return;
+    }
+    const { commit } = storage.initialState().hardState;
+    const read = storage.inner.entries(commit + 1, storage.lastIndex() + 1, Infinity);
+    const changes =
+      read.kind === "entries" ? read.entries.filter(({ type }) => type !== "normal") : [];
+    if (changes.length > 1) {
+      const indexes = changes.map(({ index }) => index).join(" and ");
+      const sentence = `node ${nodeId} has stored changes at ${indexes}, with the commit index ${commit}`;
+      this.#world.violate("one-change-beyond-commit", sentence);
     }
   }
 

@@ -5,7 +5,6 @@ import type { World } from "../world.ts";
 import type { Check } from "./check.ts";
 import { Configurations } from "./configurations.ts";
 import { Durability } from "./durability.ts";
-import { EarlyReadRules } from "./early-reads.ts";
 import { Elections } from "./elections.ts";
 import { Ledger } from "./ledger.ts";
 import { Logs } from "./logs.ts";
@@ -52,7 +51,6 @@ export function createLogChecks(
       new Elections({ world, ledger, coverage, configurations }),
       new Logs({ world }),
       new Durability({ world }),
-      new EarlyReadRules({ world }),
       new ReadFreshness({ world, ledger }),
     ],
   };

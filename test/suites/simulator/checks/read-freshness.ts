@@ -1,5 +1,4 @@
 import { Buffer } from "node:buffer";
-import { isEarlyContext } from "../../../../src/core/requests/reads.ts";
 import type { LogIndex, Message } from "../../../../src/raft/index.ts";
 import type { Life } from "../node.ts";
 import type { World } from "../world.ts";
@@ -10,8 +9,6 @@ interface Questions {
   /** Numbers the contexts of a life's heartbeats and read requests as they are first sent. */
   readonly numbers: Map<string, number>;
   newestAnswered: number;
-  /** The number of questions that had been sent when each follower's request first arrived. */
-  readonly requests: Map<string, number>;
 }
 
 /**
@@ -37,22 +34,9 @@ export class ReadFreshness implements Check {
       const name = nameOf(message.context);
       numbers.set(name, numbers.get(name) ?? numbers.size + 1);
     }
-    if (message.type === "readIndexResponse" && isEarlyContext(message.context)) {
-      const { requests, newestAnswered } = this.#questionsOf(life);
-      const needsThird = life.storage.initialState().confState.voters.length > 3;
-      if (needsThird && newestAnswered <= (requests.get(nameOf(message.context)) ?? 0)) {
-        const sentence = `node ${life.nodeId} answers node ${message.to} without a third member`;
-        this.#world.violate("read-asked-afterwards", sentence);
-      }
-    }
   }
 
   receiving(life: Life, message: Message): void {
-    if (message.type === "readIndex") {
-      const { requests, numbers } = this.#questionsOf(life);
-      const name = nameOf(message.context);
-      requests.set(name, requests.get(name) ?? numbers.size);
-    }
     if (message.type === "heartbeatResponse" || message.type === "readIndexResponse") {
       const questions = this.#questionsOf(life);
       const number = questions.numbers.get(nameOf(message.context)) ?? 0;
@@ -81,7 +65,6 @@ export class ReadFreshness implements Check {
     const questions = this.#questions.get(life) ?? {
       numbers: new Map(),
       newestAnswered: 0,
-      requests: new Map(),
     };
     this.#questions.set(life, questions);
     return questions;

@@ -52,7 +52,7 @@ const MUTANT_FILES: readonly string[] = [
   "mutants.yaml",
   "damage.yaml",
   "mirror.yaml",
-  "early-reads.yaml",
+  "syncs.yaml",
   "definition.yaml",
   "archive.yaml",
 ].map((name) => join(import.meta.dirname, name));

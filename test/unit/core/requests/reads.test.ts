@@ -19,23 +19,7 @@ function create(startNonce = 7): { readonly reads: Reads; readonly clock: Manual
   return { reads, clock };
 }
 
-const NO_EARLY_READS = { takesReads: false };
 const FOREVER = { deadlineMs: NEVER_MS, signal: undefined };
-
-describe("an early round", () => {
-  it("serves no read from rows that the state machine has not taken up yet", async () => {
-    const { reads } = create();
-    const read = reads.open(FOREVER);
-    reads.applied(4);
-
-    reads.confirmedEarly({ round: reads.beginEarlyRound().number, index: 9 }, 9);
-    expect(reads.pendingCount).toBe(1);
-
-    reads.applied(9);
-    expect(await read).toBe(9);
-    expect(reads.lastConfirmed.round).toBe(0);
-  });
-});
 
 describe("a read round", () => {
   it("serves those that waited when it began, not those that came later", async () => {
@@ -49,7 +33,7 @@ describe("a read round", () => {
 
     expect(await early).toBe(5);
     expect(late.state).toBe("pending");
-    expect(reads.isRoundDue(NO_EARLY_READS)).toBe(true);
+    expect(reads.isRoundDue).toBe(true);
   });
 
   it("lets a read wait until the state machine has applied its read point", async () => {
@@ -71,10 +55,10 @@ describe("a read round", () => {
     const first = reads.beginRound();
 
     for (let tick = 0; tick < 3; tick++) {
-      expect(reads.isRoundDue(NO_EARLY_READS)).toBe(false);
+      expect(reads.isRoundDue).toBe(false);
       reads.tick();
     }
-    expect(reads.isRoundDue(NO_EARLY_READS)).toBe(true);
+    expect(reads.isRoundDue).toBe(true);
     const second = reads.beginRound();
 
     expect(second).not.toEqual(first);
@@ -119,6 +103,6 @@ describe("a read round", () => {
 
     expect(await behind).toMatchObject({ detail: { code: "PROPOSAL_DROPPED", reason: "expired" } });
     expect(await leaderless).toMatchObject({ detail: { code: "NOT_LEADER", leader: null } });
-    expect([reads.pendingCount, reads.isRoundDue(NO_EARLY_READS)]).toEqual([0, false]);
+    expect([reads.pendingCount, reads.isRoundDue]).toEqual([0, false]);
   });
 });

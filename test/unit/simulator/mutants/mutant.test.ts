@@ -29,7 +29,7 @@ describe("the list of mutants", () => {
         "core",
         "membership",
         "read",
-        "early-read",
+        "sync",
         "output",
         "storage",
         "state-machine",
