@@ -155,9 +155,10 @@ export class OutputProcessor {
     if (!output.outboundMessages.some(isImmediate)) {
       return;
     }
+    const isSettled =
+      output.role === "leader" || (output.role === "follower" && output.kind !== "ready");
     assert(
-      (output.role === "leader" || (output.role === "follower" && output.kind !== "ready")) &&
-        output.term <= this.#durableTerm,
+      isSettled && output.term <= this.#durableTerm,
       "a message may overtake a write only in a durable term and a settled role, found a {} of term {} with {} durable",
       output.role,
       output.term,

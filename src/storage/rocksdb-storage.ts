@@ -85,13 +85,20 @@ import { WriteLatch } from "./write-latch.ts";
 const FROZEN_KEPT_MS = 1000;
 
 /**
+ * Entries that are applied during a sync go through the writer's thread. If appends are faster than
+ * this, that detour costs more time than it saves.
+ */
+const SLOW_APPEND_MS = 1.5;
+/** With this factor for each append, a disk that has become slow is noticed after ten or twenty. */
+const APPEND_GROWTH_MAX = 1.1;
+
+/**
  * The durable Storage, on one RocksDB database. Almost everything that the Raft algorithm reads is
  * in memory (the log's bounds, terms and newest entries); older entries are read from the database,
  * synchronously.
  */
 export class RocksDbStorage implements Storage {
   readonly checks: StoreChecks;
-  readonly appliesDuringSync = true;
   readonly #options: RocksDbStorageOptions;
   readonly #logger: Logger;
   readonly #metrics: StorageMetrics | null;
@@ -125,6 +132,8 @@ export class RocksDbStorage implements Storage {
   /** The store's size when the last snapshot began to arrive. It cannot replace more. */
   #usedBytesBeforeStaging = 0;
   #reclaimedAtMs = -Infinity;
+  /** The time of the fastest recent append. Others may have waited for the event loop. */
+  #appendMs = Infinity;
   #closing: Promise<void> | null = null;
 
   private constructor(
@@ -307,6 +316,11 @@ export class RocksDbStorage implements Storage {
     return isFilled(this.#state);
   }
 
+  /** The store always allows this, but does not ask for it while its syncs are fast. */
+  get appliesDuringSync(): boolean {
+    return this.#appendMs >= SLOW_APPEND_MS;
+  }
+
   async writeBatch(operations: PersistOperations): Promise<void> {
     this.#checkOpen();
     const name = isOnlyAppend(this.#state, operations) ? "append" : "writeBatch";
@@ -332,12 +346,16 @@ export class RocksDbStorage implements Storage {
       const sync = operations.mustSync || snapshot !== null;
       this.#crashPoint("before-persist");
       this.#truncating = truncated;
+      const startMs = performance.now();
       try {
         await (appended === null
           ? this.#measured("persist", writes, { sync })
           : this.#persistWithValues(writes, { sync, appended }));
       } finally {
         this.#truncating = null;
+      }
+      if (name === "append") {
+        this.#appendMs = Math.min(performance.now() - startMs, this.#appendMs * APPEND_GROWTH_MAX);
       }
       this.#crashPoint("after-persist-write");
       if (snapshot !== null) {

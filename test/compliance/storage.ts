@@ -872,6 +872,39 @@ export function describeStorage(name: string, createHarness: () => Promise<Stora
       expect(storage.lastIndex()).toBe(1);
     });
 
+    it("applies entries while later ones are appended, and keeps both over a restart", async () => {
+      await append(storage, entriesOf(1, 2, 1), { term: 1, vote: 1, commit: 0 });
+      const large = "x".repeat(5000);
+
+      for (const [index, data] of [
+        [3, "small"],
+        [4, large],
+        [5, large.repeat(300)],
+      ] as const) {
+        const appending = append(storage, [entry(index, 1, data)]);
+        await Promise.all([appending, apply(storage, index - 1, [[`k${index}`, "v"]])]);
+        expect([storage.lastIndex(), storage.appliedIndex()]).toEqual([index, index - 1]);
+      }
+      await reopen();
+
+      expect([storage.lastIndex(), storage.appliedIndex()]).toEqual([5, 4]);
+      expect(storage.initialState().hardState).toEqual({ term: 1, vote: 1, commit: 4 });
+      expect(readState(storage)).toEqual(["k3=v", "k4=v", "k5=v"]);
+    });
+
+    it("applies nothing while entries are replaced or a hard state is written", async () => {
+      await append(storage, entriesOf(1, 3, 1), { term: 1, vote: 1, commit: 1 });
+
+      for (const write of [
+        () => append(storage, [entry(3, 2)]),
+        () => append(storage, [entry(4, 2)], { term: 2, vote: 1, commit: 1 }),
+      ]) {
+        const writing = write();
+        await expect(apply(storage, 1)).rejects.toThrow(InvariantError);
+        await writing;
+      }
+    });
+
     it("shows nothing of a batch before it is written", async () => {
       const writing = append(storage, entriesOf(1, 3, 1), { term: 1, vote: 1, commit: 1 });
       const [last, hardState] = [storage.lastIndex(), storage.initialState().hardState];

@@ -18,6 +18,7 @@ import type {
 import { SILENT_LOGGER } from "../../src/utils/logger.ts";
 import { NodeMetrics } from "../../src/core/node-metrics.ts";
 import { CheckedStateMachine } from "./checked-state-machine.ts";
+import type { Gate } from "./gate.ts";
 import { ManualClock } from "./manual-clock.ts";
 import { NEVER_MS, text, TICK_MS, nextIteration } from "./node-harness.ts";
 
@@ -89,6 +90,8 @@ export class MemoryCluster {
   readonly members: Map<number, ClusterMember> = new Map();
   /** The format version that a member reports from its next start on; default this program's. */
   readonly formatVersions: Map<number, number> = new Map();
+  /** The syncs of these members wait until their gate is opened. */
+  readonly syncGates: Map<number, Gate> = new Map();
   readonly #options: Partial<RaftNodeOptions>;
 
   constructor(options: Partial<RaftNodeOptions> = {}) {
@@ -98,7 +101,10 @@ export class MemoryCluster {
   /** Starts a member on a new disk, or on that of an earlier run. */
   async start(nodeId: number, disk: MemoryDisk = new MemoryDisk()): Promise<ClusterMember> {
     const address = this.address(nodeId);
-    const storage = new MemoryStorage({ disk, storeId: address.storeId });
+    const storage = new MemoryStorage(
+      { disk, storeId: address.storeId },
+      { beforeWrite: async ({ sync }) => (sync ? this.syncGates.get(nodeId)?.wait() : undefined) },
+    );
     await storage.assign({
       clusterId: "cluster-1",
       nodeId,

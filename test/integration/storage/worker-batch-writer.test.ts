@@ -54,21 +54,35 @@ describe("a batch writer with a thread of its own", () => {
     expect(create).toHaveBeenCalledOnce();
   });
 
-  it("trusts no file of the log that a later write may have begun", async () => {
-    const follow = vi.spyOn(WalSync.prototype, "follow");
+  it("opens the log's file after a synced write, before a later one can begin another", async () => {
+    const seen: (Uint8Array | null)[] = [];
+    const { follow } = WalSync.prototype;
+    vi.spyOn(WalSync.prototype, "follow").mockImplementation(function (this: WalSync) {
+      seen.push(db.get("log", Buffer.from("b")));
+      follow.call(this);
+    });
     const sync = vi.spyOn(WalSync.prototype, "sync");
 
     await Promise.all([
       writer.write(row("a"), { sync: true }),
       writer.write(row("b"), { sync: false }),
     ]);
-    expect(follow).not.toHaveBeenCalled();
+    expect(seen).toEqual([null]);
 
     await writer.write(row("c"), { sync: true });
-    expect(follow).toHaveBeenCalledOnce();
-    expect(sync).not.toHaveBeenCalled();
-
-    await writer.write(row("d"), { sync: true });
     expect(sync).toHaveBeenCalledOnce();
+  });
+
+  it("leaves a write during a sync to its thread, because the file system may block it", async () => {
+    await writer.write(row("a"), { sync: true });
+    const write = vi.spyOn(db, "write");
+
+    await Promise.all([
+      writer.write(row("b"), { sync: true }),
+      writer.write(row("c"), { sync: false }),
+    ]);
+
+    expect(write).toHaveBeenCalledOnce();
+    expect(db.get("log", Buffer.from("c"))).toEqual(Buffer.from("value"));
   });
 });

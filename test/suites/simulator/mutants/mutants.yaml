@@ -565,17 +565,20 @@ mutants:
     edits:
       - file: src/messaging/message-router.ts
         before: |-
-          return andThen(processor.process(output), () => {
+          const writing = this.#process(output);
+              const isOverlapped = writing !== null && output.kind === "append";
+              return andThen(isOverlapped ? this.#workBeside(writing) : writing, () => {
                 const light = core.advanceAppend();
         after: |-
           const light = core.advanceAppend();
-              processor.sendImmediateMessages(light);
-              return andThen(processor.process(output), () => {
+              this.#dependencies.processor.sendImmediateMessages(light);
+              const writing = this.#process(output);
+              return andThen(writing !== null && light.number < 0 ? this.#workBeside(writing) : writing, () => {
       - file: src/core/output-processor.ts
         before: |-
-          output.role === "leader" && output.term <= this.#durableTerm,
+          isSettled && output.term <= this.#durableTerm,
         after: |-
-          output.role !== null,
+          isSettled !== null,
   - name: leader-counts-its-unwritten-entries
     group: output
     rule: "a leader's own entries count when they are durable"
@@ -691,9 +694,9 @@ mutants:
           this.#outbound(message, false)
       - file: src/core/output-processor.ts
         before: |-
-          output.role === "leader" && output.term <= this.#durableTerm,
+          isSettled && output.term <= this.#durableTerm,
         after: |-
-          output.role !== null,
+          isSettled !== null,
   - name: lone-leader-sends-before-its-vote-is-durable
     group: output
     rule: "a lone voter's own vote counts when it is durable, and nothing of its term leaves before"
@@ -713,9 +716,9 @@ mutants:
           return this.#raft.role.name === "leader";
       - file: src/core/output-processor.ts
         before: |-
-          output.role === "leader" && output.term <= this.#durableTerm,
+          isSettled && output.term <= this.#durableTerm,
         after: |-
-          output.role !== null,
+          isSettled !== null,
   - name: candidate-asks-before-its-vote-is-durable
     group: output
     rule: "a candidate's requests wait for its own vote"
@@ -729,9 +732,9 @@ mutants:
           return this.#raft.role.name !== "follower";
       - file: src/core/output-processor.ts
         before: |-
-          output.role === "leader" && output.term <= this.#durableTerm,
+          isSettled && output.term <= this.#durableTerm,
         after: |-
-          output.role !== null,
+          isSettled !== null,
   - name: term-and-vote-not-synced
     group: output
     rule: "term and vote are synced before they are told"
@@ -745,9 +748,9 @@ mutants:
           const mustSync = (entries.length > 0 || snapshot !== null) && isTermOrVoteNew !== null;
       - file: src/core/output-processor.ts
         before: |-
-          output.role === "leader" && output.term <= this.#durableTerm,
+          isSettled && output.term <= this.#durableTerm,
         after: |-
-          output.role !== null,
+          isSettled !== null,
   - name: nothing-synced
     group: output
     rule: "entries are synced before they are acknowledged"
@@ -759,11 +762,16 @@ mutants:
           mustSync: ready.mustSync || ready.snapshot !== null,
         after: |-
           mustSync: ready.number < 0,
+      - file: src/core/raft-core.ts
+        before: |-
+          mustSync: true,
+        after: |-
+          mustSync: false,
       - file: src/core/output-processor.ts
         before: |-
-          output.role === "leader" && output.term <= this.#durableTerm,
+          isSettled && output.term <= this.#durableTerm,
         after: |-
-          output.role !== null,
+          isSettled !== null,
   - name: snapshot-outcome-not-reported
     group: output
     rule: "every snapshot that was to be sent is reported, or its peer is sent nothing any more"
@@ -867,10 +875,9 @@ mutants:
     edits:
       - file: src/storage/memory/memory-storage.ts
         before: |-
-          await this.#commit({ ...this.#image, state, rows }, operations.confState !== null);
+          this.#commit(image, sync));
         after: |-
-          await this.#commit({ ...this.#image, rows }, false);
-                await this.#commit({ ...this.#image, state }, operations.confState !== null);
+          this.#commit({ ...this.#image, rows }, false).then(() => this.#commit({ ...this.#image, state }, sync)));
   - name: snapshot-applied-before-it-is-persisted
     group: storage
     rule: "a snapshot becomes the state in one batch with its index, not while it arrives"
@@ -890,9 +897,9 @@ mutants:
     edits:
       - file: src/storage/memory/memory-storage.ts
         before: |-
-          await this.#commit({ ...this.#image, state, rows }, operations.confState !== null);
+          this.#commit(image, sync));
         after: |-
-          await this.#commit({ ...this.#image, state, rows }, false);
+          this.#commit(image, false));
   - name: rocksdb-applied-configuration-not-synced
     group: storage
     rule: "a configuration that is answered for survives a power failure"
