@@ -132,7 +132,7 @@ spec:
                     - rule: self.matches('^[^\\s]+$')
                       message: "spec.image must be an image reference without white space; leave it out for the operator's default"
                 maxFormatVersion:
-                  description: The highest disk format that the cluster may begin to use, so that it can still be downgraded. A request that needs a newer one is refused, but a recovery, a restore or a fence goes ahead. The condition FormatLimited reports that. A change restarts nothing.
+                  description: The highest disk format that the cluster may begin to use, so that it can still be downgraded. A request that needs a newer one is refused, but a recovery, a restore or a change that keeps clients out goes ahead. The condition FormatLimited reports that. A change restarts nothing.
                   type: integer
                   format: int32
                   minimum: 1
@@ -1380,12 +1380,12 @@ spec:
                           namespace:
                             description: The namespace of the tenant's RaftUser.
                             type: string
-                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                             maxLength: 63
                           name:
                             description: The name of the tenant's RaftUser.
                             type: string
-                            minLength: 1
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
                             maxLength: 253
                           maxLimits:
                             description: The highest limits that this tenant gets. Each replaces the one in `spec.auth.maxLimits`, and also applies in the cluster's own namespace.
@@ -2750,6 +2750,9 @@ spec:
                   description: The `validFrom` with which the present generation began. It is only set if the cluster has `spec.tls.client.otherSiteSecretName`.
                   type: string
                   format: date-time
+                followsPrimary:
+                  description: True while the cluster is a standby that takes this user's revocations from its primary.
+                  type: boolean
                 hasDerivedPassword:
                   description: True if a release before 0.6.0 has derived the password from the admin token. Raise `spec.authentication.generation` to get a random one.
                   type: boolean

@@ -600,7 +600,7 @@ export const CLUSTER_CONDITIONS: {
       True: { WithinFormatLimit: "nothing" },
       False: {
         FormatLimitPassed: [
-          "The cluster uses a newer format, because it did so before you set the field, or because a recovery, a restore or a fence needed it.",
+          "The cluster uses a newer format, because it did so before you set the field, or because a recovery, a restore, a fence, a suspension or `spec.auth.mode: Require` needed it.",
           "Raise or remove the field. To go back to an older release, [restore a backup](../operating/upgrading.md#downgrade-by-restoring-a-backup).",
         ],
         FormatLimitNotEnforced: [

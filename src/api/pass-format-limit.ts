@@ -1,12 +1,15 @@
-import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
-import type { RaftNode } from "../../node.ts";
+import type { ServedNode } from "./served-node.ts";
 
-/** A fence stops writes that would be lost, which matters more than the owner's format limit. */
-export async function prepareFence(
-  node: Pick<RaftNode, "status" | "useFormat">,
+/**
+ * Begins to use a format although the owner's limit is lower. That is for changes that keep clients
+ * out, such as a fence, because those matter more than a downgrade.
+ */
+export async function passFormatLimit(
+  node: Pick<ServedNode, "status" | "useFormat">,
+  version: number,
   { deadlineMs }: { readonly deadlineMs: number },
 ): Promise<void> {
-  if (node.status().formats.used < FORMAT_VERSION_KEYSPACES) {
-    await node.useFormat(FORMAT_VERSION_KEYSPACES, { deadlineMs, passesLimit: true });
+  if (node.status().formats.used < version) {
+    await node.useFormat(version, { deadlineMs, passesLimit: true });
   }
 }

@@ -2962,13 +2962,15 @@ export const RESOURCE_SCHEMA = {
         "properties": {
          "namespace": {
           "type": "string",
-          "minLength": 1,
-          "maxLength": 63
+          "maxLength": 63,
+          "pattern": "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$",
+          "what": "the namespace of the tenant's RaftUser"
          },
          "name": {
           "type": "string",
-          "minLength": 1,
-          "maxLength": 253
+          "maxLength": 253,
+          "pattern": "^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$",
+          "what": "the name of the tenant's RaftUser"
          },
          "maxLimits": {
           "type": "object",

@@ -69,6 +69,8 @@ export interface RaftUserStatus {
   readonly secretName?: string;
   /** The `validFrom` with which the present generation began. It is only set if the cluster has `spec.tls.client.otherSiteSecretName`. */
   readonly generationSince?: string;
+  /** True while the cluster is a standby that takes this user's revocations from its primary. */
+  readonly followsPrimary?: boolean;
   /** True if a release before 0.6.0 has derived the password from the admin token. Raise `spec.authentication.generation` to get a random one. */
   readonly hasDerivedPassword?: boolean;
   /** The id of the cluster's latest rotation of credentials that has reached the Secret. */

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { FORMAT_VERSION_FIRST } from "../model/format-versions.ts";
 import { writeDurably } from "../utils/durable-file.ts";
 import type { Logger } from "../utils/logger.ts";
 
@@ -37,6 +38,11 @@ export class FormatLimit {
 
   get version(): number {
     return this.#given || this.#ofOption;
+  }
+
+  /** If the usual first format is too new, a new cluster begins like one of the first release. */
+  firstOf(usual: number): number {
+    return this.version === 0 || usual <= this.version ? usual : FORMAT_VERSION_FIRST;
   }
 
   /** A failed write is repeated with the operator's next call. */

@@ -314,7 +314,8 @@ export class NodeProcess implements ProcessControl {
   }
 
   async bootstrap(request: IdentityRequest & { readonly peerAddress: string }): Promise<void> {
-    const initial = newClusterState(request, this.#dependencies.kind.firstFormatVersion);
+    const format = this.#settings.formatLimit.firstOf(this.#dependencies.kind.firstFormatVersion);
+    const initial = newClusterState(request, format);
     await this.#assign(request, { name: "bootstrap", initial });
   }
 

@@ -14,7 +14,7 @@ import { proposeCommand } from "../propose-command.ts";
 import { etcdClusterId, ResponseHeaders } from "../response-header.ts";
 import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
 import { toClose, toCopy, toDescription, toOpen } from "../keyspaces/keyspace-messages.ts";
-import { prepareFence } from "../keyspaces/prepare-fence.ts";
+import { passFormatLimit } from "../pass-format-limit.ts";
 import { toEtcdStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
@@ -37,7 +37,7 @@ function createKeyspacesService(environment: ServiceEnvironment): RpcService {
       }
     }
     if (command.type === "closeSpace" && command.state === "fenced") {
-      await prepareFence(running.node, context);
+      await passFormatLimit(running.node, FORMAT_VERSION_KEYSPACES, context);
     }
     try {
       return (await proposeCommand(command, context, { node: running.node, headers })).result;

@@ -17,9 +17,10 @@ import type { KvCommand } from "../../state-machine/kv/commands/operations.ts";
 import { prefixBounds, toKeyBounds } from "../../state-machine/kv/rows/key-bounds.ts";
 import { assert } from "../../utils/assert.ts";
 import { CLUSTER } from "../../model/caller.ts";
+import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
 import { isSuspension, SUSPENSION_PLAN } from "../../model/keyspaces.ts";
 import { Passwords } from "../auth/passwords.ts";
-import { prepareFence } from "../keyspaces/prepare-fence.ts";
+import { passFormatLimit } from "../pass-format-limit.ts";
 import { proposeLargeDeletion } from "../kv/large-deletions.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { type ProposedCommand, proposeCommand } from "../propose-command.ts";
@@ -149,7 +150,11 @@ class ManagedUsersService {
       const unchanged = { step: 0, revision: 0, hidesHistory: false, plan: before };
       await this.#propose({ type: "openSpace", space, attempt, ...unchanged }, context);
     } else if (state === "open") {
-      await prepareFence(runningKv(this.#dependencies.access).node, context);
+      await passFormatLimit(
+        runningKv(this.#dependencies.access).node,
+        FORMAT_VERSION_KEYSPACES,
+        context,
+      );
       const closing = {
         state: "fenced",
         copiesUsers: false,

@@ -2,7 +2,7 @@ import { type Certificate, writeCertificates } from "../../tls/pem.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { CertificateStore, StoredCertificates } from "./certificate-store.ts";
 import { readField } from "./inspect.ts";
-import { keepUsersCa } from "./user-certificates.ts";
+import { isUsersCa, keepUsersCa } from "./user-certificates.ts";
 
 export const OTHER_USERS_KEY = "users-ca.crt";
 const TEXT_LENGTH_MAX = 256 * 1024;
@@ -86,6 +86,10 @@ async function readOtherSite(
   const what = `the Secret ${name} of spec.tls.client.otherSiteSecretName`;
   if (members.length === 0 || users.length === 0) {
     const problem = `${what} must have the other site's members' CA as ca.crt, and its users' CA as ${OTHER_USERS_KEY}, both in PEM`;
+    return { kind: "problem", problem };
+  }
+  if (members.some(isUsersCa)) {
+    const problem = `${what} has a users' CA in ca.crt, which is for the members' CA: put it into ${OTHER_USERS_KEY}`;
     return { kind: "problem", problem };
   }
   if (withoutThose(users, members).length < users.length) {

@@ -37,7 +37,7 @@ export async function keepUsersCa(
     return found;
   }
   const ca = await createUsersCa(cluster, nowMs);
-  const own = inUse.filter(({ subject }) => subject.startsWith(`CN=${USERS_CA_NAME}`));
+  const own = inUse.filter(isUsersCa);
   const earlier = (found === null ? own : readCertificates(found.trusted)).filter(
     (one) => one.notAfterMs > nowMs,
   );
@@ -45,6 +45,11 @@ export async function keepUsersCa(
   const files = { ...ca, trusted };
   await store.writeOwn(cluster, { name: secretName, files }, signal);
   return found === null && earlier.length > 0 ? { ...files, isReplacement: true } : files;
+}
+
+/** Recognizes a CA that this operator, or that of another site, has created for users. */
+export function isUsersCa({ subject }: Certificate): boolean {
+  return subject.startsWith(`CN=${USERS_CA_NAME}`);
 }
 
 export function createUsersCa({ metadata }: RaftCluster, nowMs: number): Promise<KeyPair> {

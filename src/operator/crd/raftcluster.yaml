@@ -216,7 +216,7 @@ spec:
                     - rule: self.matches('^[^\\s]+$')
                       message: "spec.image must be an image reference without white space; leave it out for the operator's default"
                 maxFormatVersion:
-                  description: The highest disk format that the cluster may begin to use, so that it can still be downgraded. A request that needs a newer one is refused, but a recovery, a restore or a fence goes ahead. The condition FormatLimited reports that. A change restarts nothing.
+                  description: The highest disk format that the cluster may begin to use, so that it can still be downgraded. A request that needs a newer one is refused, but a recovery, a restore or a change that keeps clients out goes ahead. The condition FormatLimited reports that. A change restarts nothing.
                   type: integer
                   format: int32
                   minimum: 1
@@ -1461,12 +1461,12 @@ spec:
                           namespace:
                             description: The namespace of the tenant's RaftUser.
                             type: string
-                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                             maxLength: 63
                           name:
                             description: The name of the tenant's RaftUser.
                             type: string
-                            minLength: 1
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
                             maxLength: 253
                           maxLimits:
                             description: The highest limits that this tenant gets. Each replaces the one in `spec.auth.maxLimits`, and also applies in the cluster's own namespace.

@@ -267,6 +267,9 @@ spec:
                   description: The `validFrom` with which the present generation began. It is only set if the cluster has `spec.tls.client.otherSiteSecretName`.
                   type: string
                   format: date-time
+                followsPrimary:
+                  description: True while the cluster is a standby that takes this user's revocations from its primary.
+                  type: boolean
                 hasDerivedPassword:
                   description: True if a release before 0.6.0 has derived the password from the admin token. Raise `spec.authentication.generation` to get a random one.
                   type: boolean

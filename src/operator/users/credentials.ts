@@ -15,7 +15,12 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import type { StoredUser } from "../facts/user-admin.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
-import { type CredentialsRecord, type RaftUser, userNameOf } from "./raft-user.ts";
+import {
+  type CredentialsRecord,
+  type RaftUser,
+  type RaftUserStatus,
+  userNameOf,
+} from "./raft-user.ts";
 import type { FoundCluster, UserFacts } from "./user-facts.ts";
 import type { UserSecret } from "./user-host.ts";
 import { recordIn } from "./user-secret.ts";
@@ -41,7 +46,11 @@ export function ownSecret({ secret }: UserFacts): UserSecret | null {
  * the namespace has lost the RaftUser's status, the generation and the cutoff are read from its
  * Secret.
  */
-export function recordOf(facts: UserFacts, nowMs: number): CredentialsRecord {
+export function recordOf(
+  facts: UserFacts,
+  nowMs: number,
+  { revokes = false } = {},
+): CredentialsRecord {
   const { user, leader } = facts;
   const { generation } = user.spec.authentication;
   const secret = ownSecret(facts);
@@ -50,7 +59,7 @@ export function recordOf(facts: UserFacts, nowMs: number): CredentialsRecord {
   const known = user.status?.credentials ?? (isPlausible ? restored : null);
   const knownMs = known === null ? 0 : Date.parse(known.validFrom);
   const inForceMs = leader.kind === "answered" ? leader.stored.validFromMs : 0;
-  if (known?.generation === generation) {
+  if (known?.generation === generation && !revokes) {
     // Never move `validFrom` (the time before which credentials count as revoked) back, so that an
     // older copy of the RaftUser cannot revive revoked credentials.
     return { generation, validFrom: rfc3339(Math.max(knownMs, inForceMs)) };
@@ -63,33 +72,44 @@ export function recordOf(facts: UserFacts, nowMs: number): CredentialsRecord {
  * Like `recordOf`, but a standby that accepts its primary's certificates takes over the primary's
  * cutoff, because a later one of its own would revoke them at the promotion. A new generation
  * counts as done once a revocation has been copied. Otherwise it takes effect at the promotion.
+ * If the primary has deleted the user, its certificates are revoked as for any new user.
  */
 export function recordAt(
   facts: UserFacts & { readonly cluster: FoundCluster; readonly leader: { stored: StoredUser } },
   nowMs: number,
-): { readonly record: CredentialsRecord; readonly generationSince: string | undefined } {
+): { readonly record: CredentialsRecord } & Pick<
+  RaftUserStatus,
+  "generationSince" | "followsPrimary"
+> {
   const { user, cluster, leader } = facts;
-  const { credentials: known, generationSince = known?.validFrom } = user.status ?? {};
-  const own = recordOf(facts, nowMs);
+  const {
+    credentials: known,
+    generationSince = known?.validFrom,
+    followsPrimary,
+  } = user.status ?? {};
+  const revokes = followsPrimary === true && !leader.stored.exists;
+  const own = recordOf(facts, nowMs, { revokes });
   const isShared = cluster.observation.cluster.spec.tls?.client?.otherSiteSecretName !== undefined;
   const isStandby = leaderOf(assignedPods(cluster.observation))?.node.closedAs === "target";
-  if (!isShared) {
-    return { record: own, generationSince: undefined };
-  }
   const isNew = known?.generation !== own.generation;
-  if (!isStandby || !leader.stored.exists) {
-    return { record: own, generationSince: isNew ? own.validFrom : generationSince };
+  if (!isShared || !isStandby || !leader.stored.exists) {
+    const since = isNew || generationSince === undefined ? own.validFrom : generationSince;
+    return {
+      record: own,
+      ...(isShared && { generationSince: since }),
+      ...(followsPrimary && { followsPrimary: false }),
+    };
   }
   const validFrom = rfc3339(leader.stored.validFromMs);
-  if (known === undefined || generationSince === undefined) {
-    return { record: { ...own, validFrom }, generationSince: validFrom };
+  if (
+    known === undefined ||
+    generationSince === undefined ||
+    (isNew && validFrom > generationSince)
+  ) {
+    return { record: { ...own, validFrom }, generationSince: validFrom, followsPrimary: true };
   }
-  return isNew && validFrom > generationSince
-    ? { record: { ...own, validFrom }, generationSince: validFrom }
-    : {
-        record: { ...known, validFrom },
-        generationSince: validFrom < generationSince ? validFrom : generationSince,
-      };
+  const since = validFrom < generationSince ? validFrom : generationSince;
+  return { record: { ...known, validFrom }, generationSince: since, followsPrimary: true };
 }
 
 /**

@@ -126,16 +126,16 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
     return { kind: "addFinalizer" };
   }
   const { cluster } = reached.facts.cluster.observation;
-  const { record, generationSince } = recordAt(reached.facts, context.nowMs);
+  const { record, ...origin } = recordAt(reached.facts, context.nowMs);
   const clusterUID = cluster.metadata.uid;
   if (
     !isDeepStrictEqual(record, user.status?.credentials) ||
-    user.status?.clusterUID !== clusterUID
+    user.status?.clusterUID !== clusterUID ||
+    (origin.followsPrimary ?? false) !== (user.status.followsPrimary ?? false)
   ) {
     const keyPrefix = keyPrefixOf(user);
     const names = { userName: userNameOf(user), ...(keyPrefix === null ? {} : { keyPrefix }) };
-    const since = generationSince === undefined ? {} : { generationSince };
-    return { kind: "record", fields: { ...names, ...since, clusterUID, credentials: record } };
+    return { kind: "record", fields: { ...names, ...origin, clusterUID, credentials: record } };
   }
   const { target, stored } = reached.facts.leader;
   const password = passwordOf(facts, record, context.newPassword);

@@ -51,6 +51,17 @@ describe("a closed standby", () => {
     expect(await recordsOf(await restore(part))).toEqual(await recordsOf(tenant));
   });
 
+  it("warns before its promotion that a suspension needs an entry of its own", async () => {
+    const [east, west] = await Promise.all([MirrorSide.start(true), MirrorSide.start(true)]);
+    await east.shared.add({ name: "t" });
+    await east.shared.users.suspend("tenants/t/", true);
+    await (await west.mirror(...east.asSource)).shows({ reason: "Following" });
+
+    expect((await west.run("promote", "--dry-run")).stderr).toContain(
+      "suspended at the source: tenants/t/",
+    );
+  });
+
   it("is not saved in the middle of a copy or of a revision", async () => {
     const standby = await MirrorSide.start(true);
     const { CloseSpaceRequest, CopyToSpaceRequest, SpaceChangeResponse } = raft.v1;

@@ -718,4 +718,26 @@ describe("a standby that accepts its primary's users", () => {
     await standby.change("default/app", { authentication: { generation: 3 } });
     expect(await primary.client("default/app").put("a")).not.toBe("OK");
   });
+
+  it("does not revive the certificates of a user that the primary has deleted", async () => {
+    await using own = await startSharedNode();
+    const primary = await UserWorld.start(own);
+    await primary.create("default/owner", { access: "Root" });
+    await primary.create("default/app");
+    const old = primary.secret("default/app");
+    await closeAsStandby(primary.client("default/owner"));
+    const standby = await UserWorld.start(own);
+    const tls = { client: { otherSiteSecretName: "primary" } };
+    standby.server.change("raftclusters", "demo", { spec: { tls } });
+    standby.nowMs += DAY_MS;
+    await standby.create("default/app");
+
+    // The standby's operator does not look between the deletion and the promotion.
+    await openStandby(primary.client("default/owner"));
+    await primary.delete("default/app");
+    expect(await standby.reconcile("default/app")).toBe("Ready");
+
+    expect(await standby.client("default/app").put("a")).toBe("OK");
+    expect(await standby.client(old).put("a")).not.toBe("OK");
+  });
 });

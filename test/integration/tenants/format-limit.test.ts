@@ -48,3 +48,14 @@ it("lets a fence pass the limit, but not the target of a mirror", async () => {
 
   expect((await shared.node.status()).formatVersionUsed).toBe(15);
 });
+
+it("creates a cluster within the limit, but passes it rather than stay open", async () => {
+  const shared = await SharedNode.start({ hasUsers: false, nodeArgs: ["--max-format-version=6"] });
+  onTestFinished(() => shared.close());
+  await shared.root.put("key", "x".repeat(10_000));
+  expect((await shared.node.status()).formatVersionUsed).toBeLessThanOrEqual(6);
+
+  await shared.users.setMode(v1.AuthMode.AUTH_MODE_REQUIRE);
+
+  await expect(shared.connect().list()).rejects.toThrow("user name is empty");
+});

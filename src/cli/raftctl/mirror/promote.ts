@@ -39,6 +39,7 @@ import {
   promotedBefore,
   sourceIsThere,
   undoCommand,
+  suspendedTenantLines,
   warningsOf,
 } from "./promotion-texts.ts";
 import { WALL_CLOCK, withKeyspace } from "./target-side.ts";
@@ -129,7 +130,8 @@ class PromoteCommand {
       return this.#report(found, "refused", reason);
     }
     this.#warn(found);
-    if (!(await this.#agrees(previewOf(found, { isFenced, invocation })))) {
+    const suspended = suspendedTenantLines(await this.#tenantGates(found));
+    if (!(await this.#agrees([...previewOf(found, { isFenced, invocation }), ...suspended]))) {
       return this.#report(found, "refused", "nothing was changed");
     }
     signal.throwIfAborted();
@@ -284,9 +286,10 @@ class PromoteCommand {
       return this.#report(found, "refused", incompleteCopy(invocation));
     }
     this.#warn(found);
-    const users = found.facts.gate.copiesUsers ? await this.#keyspace.users() : [];
+    const gates = await this.#tenantGates(found);
+    const tenants = [...closedTenantLines(gates, invocation), ...suspendedTenantLines(gates)];
     const loss = lossOf(found, shown, { nowMs: Date.now(), readsSource });
-    if (!(await this.#agrees([...loss, ...closedTenantLines(tenantGatesIn(users), invocation)]))) {
+    if (!(await this.#agrees([...loss, ...tenants]))) {
       return this.#report(found, "refused", "nothing was changed");
     }
     if (command.flags.has("dry-run")) {
@@ -313,6 +316,10 @@ class PromoteCommand {
           : promoteWithoutSource(latest, stage, this.#writing),
       );
     }
+  }
+
+  async #tenantGates({ facts }: FoundMirror): Promise<ReturnType<typeof tenantGatesIn>> {
+    return tenantGatesIn(facts.gate.copiesUsers ? await this.#keyspace.users() : []);
   }
 
   /** Prints each warning once, as soon as the mirror has found its reason. */

@@ -2,7 +2,7 @@
 import { type MirrorPlan, noteOf, type Promoted } from "../../../mirror/plans.ts";
 import { FENCED_MAX_MS } from "../../../mirror/promotion.ts";
 import type { FoundMirror } from "../../../mirror/requests.ts";
-import { type Gate, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
+import { isSuspension, type Gate, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
 import { quoteWord } from "../shell/invocation.ts";
 
 export function previewOf(
@@ -92,7 +92,7 @@ export function lossOf(
         ]),
     plan.control === "none"
       ? "If the source still runs or returns, both copies accept writes. This source cannot be fenced."
-      : "If the source still runs or returns, both copies accept writes until the mirror reaches the source and fences it. A source that has been restored or recovered is a new cluster, which you must stop yourself.",
+      : "If the source still runs or returns, both copies accept writes until the mirror reaches the source and fences it. A source that was created again from a backup is not fenced, so stop that yourself.",
     "The revision rises by a billion, so clients will read everything again.",
   ];
 }
@@ -128,5 +128,14 @@ export function closedTenantLines(
     ? []
     : [
         `WARNING: These tenants stay closed, because the copy may have only a part of their restore or move: ${closed.join(", ")}. After the failover, restore each with "${invocation} tenant restore", or open it as it is with "${invocation} reopen --tenant".`,
+      ];
+}
+
+export function suspendedTenantLines(gates: ReadonlyMap<string, Gate>): readonly string[] {
+  const suspended = [...gates].flatMap(([prefix, gate]) => (isSuspension(gate) ? [prefix] : []));
+  return suspended.length === 0
+    ? []
+    : [
+        `WARNING: These tenants are suspended at the source: ${suspended.join(", ")}. They stay suspended only if spec.auth.tenants of the target says so too.`,
       ];
 }

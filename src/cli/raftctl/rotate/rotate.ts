@@ -110,6 +110,13 @@ function judge(context: CommandContext, resource: RaftCluster, id: string): Verd
     return { kind: "done", result: resource };
   }
   if (openRequest(resource)?.id !== id) {
+    const { cause } = activeRotation(resource) ?? {};
+    if (cause !== undefined) {
+      context.terminal.note(
+        `that rotation is over, and the operator has begun another, because ${cause}`,
+      );
+      return { kind: "done", result: resource };
+    }
     throw new CliError(
       "the request was refused or replaced: the events of the RaftCluster say why",
       EXIT_CODE.failure,

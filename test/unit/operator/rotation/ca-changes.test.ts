@@ -106,16 +106,23 @@ describe("the CAs of the other site", () => {
     );
   });
 
-  it("are not trusted if the members' CA is given as the users' CA", async () => {
-    const other = await trustOther();
-    const before = world.certificates.files;
-    const members = other.certificates.files!.trusted;
-    world.certificates.userSecrets.set("other", { "ca.crt": members, "users-ca.crt": members });
+  it.each([true, false])(
+    "are not trusted if the members' CA is given as the users' CA (swapped: %s)",
+    async (isSwapped) => {
+      const other = await trustOther();
+      const before = world.certificates.files;
+      const members = other.certificates.files!.trusted;
+      const users = other.certificates.own.get("demo-users")!.trusted;
+      world.certificates.userSecrets.set("other", {
+        "ca.crt": isSwapped ? users : members,
+        "users-ca.crt": members,
+      });
 
-    await world.settle();
+      await world.settle();
 
-    expect(world.certificates.files).toBe(before);
-  });
+      expect(world.certificates.files).toBe(before);
+    },
+  );
 
   it("stay trusted through a rotation, which says what that site needs", async () => {
     const other = await trustOther();
