@@ -9,6 +9,7 @@ import { Elections } from "./elections.ts";
 import { Ledger } from "./ledger.ts";
 import { Logs } from "./logs.ts";
 import { ReadFreshness } from "./read-freshness.ts";
+import { SyncRules } from "./syncs.ts";
 
 /** What the first member of a cluster has applied. */
 export interface FirstState {
@@ -27,7 +28,15 @@ export interface LogChecks {
 
 export function createLogChecks(
   first: FirstState,
-  { world, coverage }: { readonly world: World; readonly coverage: Coverage },
+  {
+    world,
+    coverage,
+    options,
+  }: {
+    readonly world: World;
+    readonly coverage: Coverage;
+    readonly options: { readonly tickMs: number };
+  },
 ): LogChecks {
   const ledger = new Ledger({ initialIndex: first.index, initialTerm: first.term }, { world });
   const configurations = new Configurations(
@@ -51,6 +60,7 @@ export function createLogChecks(
       new Elections({ world, ledger, coverage, configurations }),
       new Logs({ world }),
       new Durability({ world }),
+      new SyncRules(options, { world }),
       new ReadFreshness({ world, ledger }),
     ],
   };

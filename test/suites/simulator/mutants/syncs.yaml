@@ -125,7 +125,7 @@ mutants:
     rule: "a member falls silent if its sync hangs"
     source: "docs/decisions/syncs.md"
     killedBy: sim
-    profile: slow-reads
+    profile: slow-syncs
     edits:
       - file: src/messaging/message-router.ts
         before: |-

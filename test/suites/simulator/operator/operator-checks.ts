@@ -198,6 +198,14 @@ export class OperatorChecks implements Check {
     if (seen.status?.restore?.phase === "Stopping") {
       return;
     }
+    // Before a cluster begins, pods that have loaded another cluster's Secrets are deleted.
+    if (
+      seen.status?.clusterID === undefined &&
+      set === null &&
+      this.#memberAt(pod.ordinal) === null
+    ) {
+      return;
+    }
     const operation = seen.status?.operation;
     const isReplaced =
       operation?.type === "RemoveMember" &&
