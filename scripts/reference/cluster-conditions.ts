@@ -139,7 +139,7 @@ const ReplacementRefused: ReasonText = [
 ];
 const MajorityInOneZone: ReasonText = [
   "A change of the volumes keeps its extra member, because one zone would otherwise hold a majority of the voters.",
-  "[Move a member to another zone](../operating/production.md#zones), or accept the spread. The message has both commands.",
+  "[Move a member to another zone](../operating/zones.md), or accept the spread. The message has both commands.",
 ];
 const StaleVolume: ReasonText = [
   "The pod of a new member has the volume of a member that was removed earlier.",
@@ -218,7 +218,7 @@ export const CLUSTER_CONDITIONS: {
         MajorityInOneZone,
         RestartWouldStrandPod: [
           "A rolling update leaves a pod alone, because its successor could not be scheduled where its volume is.",
-          "Do what the message says. [Zones](../operating/production.md#zones) has the details.",
+          "Do what the message says. [Zones](../operating/zones.md) has the details.",
         ],
       },
       False: {
@@ -567,7 +567,7 @@ export const CLUSTER_CONDITIONS: {
       False: {
         MajorityInOneZone: [
           "The loss of the zone in the message would stop all writes, although the members could use three zones.",
-          "[Move a member to another zone](../operating/production.md#zones).",
+          "[Move a member to another zone](../operating/zones.md).",
         ],
       },
     },

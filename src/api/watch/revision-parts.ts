@@ -36,7 +36,7 @@ interface Cut {
 /**
  * Collects the events of a revision that takes several reads, for a watch that did not ask for
  * fragments, and decides whether they must be split. The rules are in
- * docs/weaknesses.md#large-revisions-reach-a-watch-in-parts. An instance serves one response.
+ * src/api/README.md#revisions-that-are-split. An instance serves one response.
  */
 export class RevisionParts {
   /** The position of the first collected event. */

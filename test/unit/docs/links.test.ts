@@ -44,14 +44,15 @@ const CORE_PATH = [
   "backups",
   "restore",
   "replacing-members",
+  "control-plane",
 ].map((name) => `docs/operating/${name}.md`);
 
 /** Matches 7 to 40 hexadecimal digits, among which are both a letter and a number. */
 const COMMIT_HASH = /\b(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{7,40}\b/g;
 
 describe("the manual", () => {
-  it("links every page from the README, except those that only forward", () => {
-    const linked = new Set(["README.md", ...filesLinkedFrom("README.md")]);
+  it("links every page from the README or the index, except those that only forward", () => {
+    const linked = new Set(["README.md", "docs/README.md"].flatMap(filesLinkedFrom));
 
     expect(manual.filter((page) => !linked.has(page))).toEqual(FORWARDING_PAGES);
   });

@@ -3,6 +3,7 @@ import { filesLinkedFrom, headingsOf } from "./markdown.ts";
 
 const INSTALLING = "docs/operating/installing.md";
 const PRODUCTION = "docs/operating/production.md";
+const CONTROL_PLANE = "docs/operating/control-plane.md";
 const LOST = "docs/operating/something-is-lost.md";
 const RESTORE = "docs/operating/restore.md";
 const SECURITY = "docs/operating/security.md";
@@ -41,8 +42,15 @@ const QUESTIONS = [
   ["moving a tenant", "docs/operating/moving-tenants.md", "Moving a control plane or a tenant"],
   ["a leaked CA", "docs/operating/rotating-credentials.md", "The CAs"],
   ["what is guaranteed", "docs/guarantees.md", "Guarantees"],
-  ["two zones or data centres", PRODUCTION, "Two zones"],
+  ["two zones or data centres", "docs/operating/zones.md", "Two zones"],
   ["Argo CD and Flux", "docs/operating/gitops.md", "Installing with Argo CD or Flux"],
+  ["a kube-apiserver on a secured cluster", CONTROL_PLANE, "3. Start the API server"],
+  [
+    "tenants or separate clusters",
+    CONTROL_PLANE,
+    "Tenants, or one cluster for each control plane?",
+  ],
+  ["buckets at Google and Azure", "docs/operating/buckets.md", "Which servers work"],
   ["an air gap", INSTALLING, "Without internet access"],
   ["encryption at rest", SECURITY, "Encryption at rest"],
   ["uninstalling without losing data", INSTALLING, "Uninstall"],
@@ -52,7 +60,7 @@ const QUESTIONS = [
   ["what changed between releases", "README.md", "Changelog and contributing"],
 ] as const;
 
-it.each(QUESTIONS)("%s: the README links to %s, which has the heading", (_, page, heading) => {
-  expect(["README.md", ...filesLinkedFrom("README.md")]).toContain(page);
+it.each(QUESTIONS)("%s: the README or index links to %s, with the heading", (_, page, heading) => {
+  expect(["README.md", "docs/README.md"].flatMap(filesLinkedFrom)).toContain(page);
   expect(headingsOf(page)).toContain(heading);
 });
