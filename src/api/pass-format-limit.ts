@@ -9,7 +9,8 @@ export async function passFormatLimit(
   version: number,
   { deadlineMs }: { readonly deadlineMs: number },
 ): Promise<void> {
-  if (node.status().formats.used < version) {
+  const { usable, knownByAll } = node.status().formats;
+  if (usable < version && version <= knownByAll) {
     await node.useFormat(version, { deadlineMs, passesLimit: true });
   }
 }

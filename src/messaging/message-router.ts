@@ -79,6 +79,7 @@ const DISCOVERIES_MAX = 64;
  * falls silent, so that a leader with a hung disk is replaced.
  */
 const BESIDE_TICKS_MAX = 3;
+const YIELDS_EVERY = 16;
 
 /**
  * The run loop, and the only caller that steps the Raft algorithm. Each turn (iteration) steps all
@@ -378,7 +379,7 @@ export class MessageRouter {
       this.#wakeUpBeside.ring();
     };
     writing.then(end, end);
-    while (!isWritten && !this.#isStopping && this.turnMs < this.#besideMsMax) {
+    for (let count = 1; !isWritten && this.#mayWorkBeside(); count += 1) {
       this.#wakeUpBeside.clear();
       this.#routeBeside();
       const output = core.processBeside({ applies });
@@ -389,9 +390,16 @@ export class MessageRouter {
       if (output === null || output.committedEntries.length === 0) {
         await this.#wakeUpBeside.wait();
       }
-      await (isWritten ? null : yieldToIo());
+      // The end of the sync must be noticed even if all inputs come from this process's promises.
+      if (count % YIELDS_EVERY === 0) {
+        await yieldToIo();
+      }
     }
     await writing;
+  }
+
+  #mayWorkBeside(): boolean {
+    return !this.#isStopping && this.turnMs < this.#besideMsMax;
   }
 
   /**

@@ -122,6 +122,7 @@ export function broadcastHeartbeat(
         isSpare: (isForReads && !progress.isQuick) || undefined,
       });
       progress.sentCommit(commit);
+      progress.isAsked &&= isForReads;
     }
   }
 }
@@ -457,7 +458,10 @@ function receiveHeartbeatResponse(
   // After a heartbeat response, send an append if the peer lacks entries. Also send one to a peer
   // that has all entries but is still in the probe state, because only its response to an append
   // ends that state.
-  if (progress.match < raft.log.lastIndex() || progress.state.name === "probe") {
+  const isSpared =
+    raft.config.quietCommits && progress.isAsked && progress.state.name === "replicate";
+  if ((progress.match < raft.log.lastIndex() && !isSpared) || progress.state.name === "probe") {
+    progress.isAsked = true;
     sendAppend(raft, message.from, progress);
   }
   const sequence = decodeReadSequence(message.context);

@@ -107,6 +107,12 @@ export class Progress {
    */
   isQuick = true;
   /**
+   * True if an append has asked this peer for its position since the last regular heartbeat. Once
+   * is enough to notice a lost message, and would otherwise be repeated for every linearizable
+   * read.
+   */
+  isAsked = false;
+  /**
    * The lowest index at which the peer has requested a snapshot, as in raft-rs; 0 if it has
    * requested none.
    */

@@ -136,7 +136,8 @@ export class KubeApiServer implements AsyncDisposable {
   /** Resolves when the response begins, so that the events of a watch can be read as they come. */
   stream(method: string, path: string, body?: object): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
-      const headers = { authorization: `Bearer ${TOKEN}`, "content-type": "application/json" };
+      const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
+      const headers = { authorization: `Bearer ${TOKEN}`, "content-type": type };
       const target = { method, path, host: "127.0.0.1", port: this.#port, headers };
       // It signs its certificate itself, and this test is its only client.
       request({ ...target, rejectUnauthorized: false }, resolve)

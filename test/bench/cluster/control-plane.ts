@@ -26,22 +26,30 @@ export interface ControlPlaneFigures {
   readonly cpuSeconds: number;
 }
 
-/** Each client creates, reads and updates one object after the other, and sometimes lists them. */
-export async function measureControlPlane(
-  subject: Subject,
-  objects: number,
-): Promise<ControlPlaneFigures> {
+export function apiServerProgram(): string {
   const program = findKubeApiServer();
   if (program === null) {
     throw new Error(
       "run `test/cluster/cluster build`, or set KUBE_APISERVER_BIN to a kube-apiserver",
     );
   }
+  return program;
+}
+
+export function startApiServer(subject: Subject): Promise<KubeApiServer> {
   const servers = subject
     .members()
     .map(({ endpoint }) => `http://${endpoint.replace("http://", "")}`);
   const plaintext = [`--etcd-servers=${servers.join(",")}`];
-  await using server = await KubeApiServer.start(program, { address: null, files: {} }, plaintext);
+  return KubeApiServer.start(apiServerProgram(), { address: null, files: {} }, plaintext);
+}
+
+/** Each client creates, reads and updates one object after the other, and sometimes lists them. */
+export async function measureControlPlane(
+  subject: Subject,
+  objects: number,
+): Promise<ControlPlaneFigures> {
+  await using server = await startApiServer(subject);
   await exercise(server, { prefix: "warm-up", objects: Math.ceil(objects / 2) });
   const cpu = (): number => sum(subject.members().map(({ pid }) => cpuSeconds(pid) ?? Number.NaN));
   const [cpuBefore, startedMs] = [cpu(), performance.now()];

@@ -34,6 +34,9 @@
  *     --join N             3000 MB of values, after which a new member is added and timed
  *     --control-plane N    2000 objects of 10 kB through the test cluster's kube-apiserver, or
  *                          that of KUBE_APISERVER_BIN; only measured when asked for
+ *     --rollouts N         100 simulated Kubernetes nodes with five pods each, whose Deployments
+ *                          roll for a minute under a real API server, scheduler and controller
+ *                          manager; only measured when asked for
  *     --tenants N,N,...    20, 40 and 80 control planes on three members with 1 GiB, by TLS, for
  *                          20 seconds each; needs Go. Without --only, those of these that are
  *                          given are measured alone
@@ -88,6 +91,7 @@ import {
   summarize,
 } from "./report.ts";
 import { type Cell, cellsOf, fill, type Row, runRounds } from "./rounds.ts";
+import { formatRollouts, measureRollouts } from "./rollouts/measure.ts";
 import { slowSyncsWrapper } from "./slow-syncs.ts";
 import { median } from "./statistics.ts";
 import type { Subject } from "./subject.ts";
@@ -115,16 +119,17 @@ async function withSubjects<Found>(
 ): Promise<Found> {
   const { isSingle, programs, nodeArgs, runtimeFlags, hasEtcd } = options;
   const members = isSingle ? 1 : 3;
-  const wrapper = slowSyncsWrapper(options.syncMs);
   const subjects: Subject[] = [];
   try {
     for (const [at, program] of (programs.length === 0 ? [null] : programs).entries()) {
       const name = at === 0 ? "ours" : `ours ${at + 1}`;
       const own = { name, members, program, args: nodeArgs, runtimeFlags, tlsDir };
+      const wrapper = slowSyncsWrapper(options.syncMs, "ours");
       subjects.push(await OurCluster.start({ ...own, wrapper, onUpset: fail }));
     }
     const etcd = hasEtcd ? findEtcd() : null;
     if (etcd !== null) {
+      const wrapper = slowSyncsWrapper(options.syncMs, "etcd");
       subjects.push(await EtcdCluster.start({ members, tlsDir, wrapper }, etcd));
     }
     return await use(subjects);
@@ -256,6 +261,8 @@ const SCALES: Readonly<Record<ScaleName, (bench: Bench, count: number) => Promis
   },
   "control-plane": (bench, count) =>
     measureScale(bench, { measure: measureControlPlane, format: formatControlPlane }, count),
+  rollouts: (bench, count) =>
+    measureScale(bench, { measure: measureRollouts, format: formatRollouts }, count),
   join: (bench, count) => {
     const limitMib = defaultPod().memoryMib;
     const format = (figures: readonly JoinFigures[], megabytes: number): string =>

@@ -16,10 +16,12 @@ export const SCALE_NAMES = [
   "objects",
   "join",
   "control-plane",
+  "rollouts",
 ] as const;
 export type ScaleName = (typeof SCALE_NAMES)[number];
 
 const PART_NAMES = [...OPERATION_NAMES, "failover", ...SCALE_NAMES, "tenants"] as const;
+const WITH_API_SERVER: readonly string[] = ["control-plane", "rollouts"];
 const TARGETS = ["leader", "all"] as const;
 
 export interface BenchOptions {
@@ -59,6 +61,7 @@ const FULL = {
   objects: "200000",
   join: "3000",
   "control-plane": "2000",
+  rollouts: "100",
   tenants: "20,40,80",
 };
 /** To see that everything works: too little for figures. */
@@ -72,6 +75,7 @@ const SHORT: typeof FULL = {
   objects: "2000",
   join: "30",
   "control-plane": "20",
+  rollouts: "5",
   tenants: "1,2",
 };
 
@@ -115,6 +119,7 @@ function read(args: readonly string[]): BenchOptions {
       objects: { type: "string" },
       join: { type: "string" },
       "control-plane": { type: "string" },
+      rollouts: { type: "string" },
       "sync-ms": { type: "string", default: "0" },
       tenants: { type: "string" },
       model: { type: "string" },
@@ -139,7 +144,7 @@ function read(args: readonly string[]): BenchOptions {
       ? counted.length > 0 || values.neighbours
         ? counted
         : // A control plane needs a kube-apiserver, so it is measured only on request.
-          PART_NAMES.filter((name) => name !== "control-plane")
+          PART_NAMES.filter((name) => !WITH_API_SERVER.includes(name))
       : namesOf("only", values.only, PART_NAMES);
   if (!values.neighbours && (values.rows ?? values.variants) !== undefined) {
     throw new Error("--rows and --variants select parts of --neighbours: add that option");
@@ -147,8 +152,8 @@ function read(args: readonly string[]): BenchOptions {
   if (values.neighbours && (values.single || values.tls)) {
     throw new Error("--neighbours runs three members without TLS: leave out --single and --tls");
   }
-  if (values.tls && parts.includes("control-plane")) {
-    throw new Error("--control-plane runs without TLS: leave out --tls");
+  if (values.tls && parts.some((name) => WITH_API_SERVER.includes(name))) {
+    throw new Error("--control-plane and --rollouts run without TLS: leave out --tls");
   }
   const neighbours = {
     behaviours: namesOf("rows", values.rows ?? BEHAVIOUR_NAMES.join(","), BEHAVIOUR_NAMES),

@@ -213,7 +213,7 @@ describe("a known bug does not occur: a persist error is logged, or panics", () 
   );
 
   it("answers those that wait behind the failed batch with STOPPED: they were never appended", async () => {
-    const { node, storage, running } = await startLeader();
+    const { node, storage, clock, running } = await startLeader();
     const gate = new Gate();
     storage.beforeWrite = async () => {
       await gate.wait();
@@ -221,6 +221,8 @@ describe("a known bug does not occur: a persist error is logged, or panics", () 
     };
     const appended = node.propose(bytes("appended"), FOREVER);
     await settle();
+    // In the first ticks of a sync, a read would still be answered.
+    clock.advance(3 * TICK_MS);
     const queued = node.propose(bytes("queued"), FOREVER);
     const read = node.read(FOREVER);
     gate.open();

@@ -81,8 +81,12 @@ describe("flow control", () => {
     proposeMany(leader, 2, 1);
     leader.settle();
     for (let round = 0; round < 3; round += 1) {
+      leader.raw.tick();
       leader.raw.step(heartbeatResponse);
       expect(appendsTo(2, leader.settle())).toMatchObject([{ entries: [] }]);
+      // Further responses before the next tick only confirm reads.
+      leader.raw.step(heartbeatResponse);
+      expect(appendsTo(2, leader.settle())).toEqual([]);
       expect(leader.raw.status().progress?.[1]).toMatchObject({ inflightMessages: 1 });
     }
   });

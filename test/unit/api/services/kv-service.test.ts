@@ -113,7 +113,7 @@ describe("kv service", () => {
     expect(kv.reclaims).toEqual([]);
 
     await compact(4, true);
-    expect(kv.machine.compaction()).toEqual({ revision: 4, isSwept: true });
+    expect(kv.machine.compaction()).toEqual({ revision: 4, sweptRevision: 4, isSwept: true });
     expect(kv.reclaims).toEqual([true]);
   });
 
