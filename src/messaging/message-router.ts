@@ -379,7 +379,9 @@ export class MessageRouter {
       this.#wakeUpBeside.ring();
     };
     writing.then(end, end);
-    for (let count = 1; !isWritten && this.#mayWorkBeside(); count += 1) {
+    const mayGoOn = (): boolean =>
+      !isWritten && !this.#isStopping && this.turnMs < this.#besideMsMax;
+    for (let count = 1; mayGoOn(); count += 1) {
       this.#wakeUpBeside.clear();
       this.#routeBeside();
       const output = core.processBeside({ applies });
@@ -396,10 +398,6 @@ export class MessageRouter {
       }
     }
     await writing;
-  }
-
-  #mayWorkBeside(): boolean {
-    return !this.#isStopping && this.turnMs < this.#besideMsMax;
   }
 
   /**

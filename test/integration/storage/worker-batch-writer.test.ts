@@ -56,10 +56,10 @@ describe("a batch writer with a thread of its own", () => {
 
   it("opens the log's file after a synced write, before a later one can begin another", async () => {
     const seen: (Uint8Array | null)[] = [];
-    const { follow } = WalSync.prototype;
-    vi.spyOn(WalSync.prototype, "follow").mockImplementation(function (this: WalSync) {
+    const follow = vi.spyOn(WalSync.prototype, "follow");
+    follow.mockImplementationOnce(function (this: WalSync) {
       seen.push(db.get("log", Buffer.from("b")));
-      follow.call(this);
+      this.follow();
     });
     const sync = vi.spyOn(WalSync.prototype, "sync");
 

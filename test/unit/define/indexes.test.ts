@@ -156,7 +156,12 @@ describe("an index", () => {
 
   it("builds, changes and deletes the entry of a row that is too large to be read", async () => {
     const wide = (_input: void, { rows }: Context): void =>
-      rows.put("users/w", { slots: Array(1_300_000).fill({}), 'a":': "}", email: 'w"[', age: [1] });
+      rows.put("users/w", {
+        slots: Array.from({ length: 1_300_000 }, () => ({})),
+        'a":': "}",
+        email: 'w"[',
+        age: [1],
+      });
     const commands = { ...FUNCTIONS.commands, wide };
     const previous = defineStateMachine({ ...FUNCTIONS, commands });
     const next = defineStateMachine({ ...FUNCTIONS, commands, version: 2, tables: [users] });

@@ -34,7 +34,7 @@ export class SimulatedNodes implements Disposable {
   /** @throws the first error of a call in the background. */
   get readyCount(): number {
     if (this.#failure !== null) {
-      throw this.#failure;
+      throw new Error("a simulated kubelet has failed", { cause: this.#failure });
     }
     return [...this.#stages.values()].filter((stage) => stage === "ready").length;
   }

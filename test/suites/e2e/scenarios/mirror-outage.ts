@@ -24,7 +24,7 @@ const COMPACTION_KEY = Buffer.from("compact_rev_key");
 
 export const MIRROR_OUTAGE: Scenario = {
   name: "mirrors: a control plane that compacts outlasts its mirror's outage and a switchover",
-  unable: async (context) => whyNoApiServer(context) ?? (await unableToReachS3(context)),
+  unable: (context) => whyNoApiServer(context) ?? unableToReachS3(context),
   run: (context) => withSites(context, play),
 };
 

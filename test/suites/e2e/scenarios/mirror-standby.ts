@@ -10,7 +10,7 @@ import {
   unableToReachS3,
 } from "../backups.ts";
 import { patchSpec } from "../clients.ts";
-import { MirrorBench, WITH_USERS } from "../mirror-bench.ts";
+import { type MirrorBench, WITH_USERS } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { follow, type Sites, withSites } from "../two-sites.ts";
 
