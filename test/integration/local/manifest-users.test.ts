@@ -106,15 +106,14 @@ it("creates, keeps, changes and removes the users of a manifest", async () => {
     expect(await readFile(join(folder, file), "utf8")).not.toContain(b["ETCDCTL_PASSWORD"]);
   }
 
-  // A restart keeps the credentials, and writes lost files again.
+  // A restart keeps the credentials, and replaces a lost password without ending the old one.
   await succeed("local", "stop");
   await rm(join(folder, "users/default/b"), { recursive: true });
   await succeed(...up, "it");
   expect(await readFile(fileOf("default/a", "tls.crt"), "utf8")).toBe(certificate);
-  expect(JSON.parse(await succeed("local", "env", "--user", "default/b", "--json"))).toMatchObject({
-    user: "default/b",
-    password: b["ETCDCTL_PASSWORD"],
-  });
+  const renewed = await variablesOf("default/b");
+  expect(renewed["ETCDCTL_PASSWORD"]).not.toBe(b["ETCDCTL_PASSWORD"]);
+  expect([await read(renewed), await read(b)]).toEqual(["of b\n", "of b\n"]);
 
   await raftctl.specify(CLUSTER + user("a", "access: Root"));
   const refused = await raftctl.run(...up, "-f", raftctl.manifest);

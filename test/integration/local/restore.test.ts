@@ -7,6 +7,7 @@ import { MirrorSide } from "../mirror/mirror-stage.ts";
 import { SecretClient } from "../../support/secret-client.ts";
 import { etcdClusterId } from "../../../src/api/response-header.ts";
 import { SPACES } from "../../../src/gen/methods.ts";
+import { clientEndpoints } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
 
 const CLUSTER = `  replicas: 1
   resources: { limits: { memory: 256Mi } }
@@ -91,7 +92,10 @@ it("restores a local cluster in place, and brings no revoked access back", async
     revision: expect.toSatisfy((revision: number) => revision > 1_000_000_000),
   });
   const token = (await readFile(join(after.folder, "admin-token"), "utf8")).trim();
-  using root = new SecretClient(after.endpoint, { token });
+  using root = new SecretClient(clientEndpoints(after)[0] ?? "", {
+    token,
+    "ca.crt": await readFile(join(after.folder, "tls/ca.crt"), "utf8"),
+  });
   expect((await root.call(SPACES.Describe, {})).earlierClusterIds).toEqual([
     etcdClusterId(before.resource.status?.clusterID ?? ""),
   ]);

@@ -52,12 +52,15 @@ export async function distantStandby(scene: Scene): Promise<void> {
   const recopies = (): number => scene.output.filter((line) => /source again/.test(line)).length;
   await outage({ mirror, links }, "automatic compaction", () => outlastHistory(east));
   assert.equal(recopies(), 0, "automatic compaction has not waited for the mirror");
-  await outage({ mirror, links }, "a client's compaction", async () => {
+  const compact = async (physical: boolean): Promise<void> => {
     await outlastHistory(east);
     const codecs = [pb.CompactionRequest, pb.CompactionResponse] as const;
     const revision = await revisionOf(east.client);
-    await east.client.call("etcdserverpb.KV/Compact", codecs, { revision });
-  });
+    await east.client.call("etcdserverpb.KV/Compact", codecs, { revision, physical });
+  };
+  await outage({ mirror, links }, "a client's compaction", () => compact(false));
+  assert.equal(recopies(), 0, "a client's compaction has not waited for the mirror");
+  await outage({ mirror, links }, "a physical compaction", () => compact(true));
   assert.equal(recopies(), 1);
   await writer.stop();
 
