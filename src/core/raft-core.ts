@@ -252,7 +252,7 @@ export class RaftCore {
       },
       committedEntries: [],
       snapshot: null,
-      readStates: [],
+      readStates: ready.readStates,
     };
   }
 

@@ -378,24 +378,31 @@ export class MessageRouter {
       isWritten = true;
       this.#wakeUpBeside.ring();
     };
-    writing.then(end, end);
+    const ended = writing.then(end, end);
     const mayGoOn = (): boolean =>
       !isWritten && !this.#isStopping && this.turnMs < this.#besideMsMax;
-    for (let count = 1; mayGoOn(); count += 1) {
-      this.#wakeUpBeside.clear();
-      this.#routeBeside();
-      const output = core.processBeside({ applies });
-      if (output !== null) {
-        await this.#process(output);
-        this.#advanceApply(output);
+    try {
+      for (let count = 1; mayGoOn(); count += 1) {
+        this.#wakeUpBeside.clear();
+        this.#routeBeside();
+        const output = core.processBeside({ applies });
+        if (output !== null) {
+          await this.#process(output);
+          this.#advanceApply(output);
+        }
+        const hasApplied = output !== null && output.committedEntries.length > 0;
+        if (!hasApplied && !this.#isReadRoundDue) {
+          await this.#wakeUpBeside.wait();
+        }
+        // The end of the sync must be noticed even if all inputs come from this process's promises.
+        if (count % YIELDS_EVERY === 0) {
+          await yieldToIo();
+        }
       }
-      if (output === null || output.committedEntries.length === 0) {
-        await this.#wakeUpBeside.wait();
-      }
-      // The end of the sync must be noticed even if all inputs come from this process's promises.
-      if (count % YIELDS_EVERY === 0) {
-        await yieldToIo();
-      }
+    } catch (error) {
+      // The node's owner may close the storage as soon as the loop has ended.
+      await ended;
+      throw error;
     }
     await writing;
   }
@@ -459,9 +466,13 @@ export class MessageRouter {
     }
   }
 
+  get #isReadRoundDue(): boolean {
+    return this.#dependencies.reads.isRoundDue && !this.#areReadsHeld;
+  }
+
   #routeReads(): void {
     const { core, reads } = this.#dependencies;
-    if (!reads.isRoundDue || this.#areReadsHeld) {
+    if (!this.#isReadRoundDue) {
       return;
     }
     const stepped = core.readIndex(reads.beginRound());
@@ -479,7 +490,7 @@ export class MessageRouter {
   }
 
   #hasWork(): boolean {
-    const { core, reads, transfers } = this.#dependencies;
+    const { core, transfers } = this.#dependencies;
     return (
       this.#inbox.size > 0 ||
       this.#configChanges.length > 0 ||
@@ -487,7 +498,7 @@ export class MessageRouter {
       transfers.isStartDue ||
       this.#proposalRouter.hasWork ||
       this.#forwarded.hasWork ||
-      (reads.isRoundDue && !this.#areReadsHeld) ||
+      this.#isReadRoundDue ||
       core.hasReady()
     );
   }

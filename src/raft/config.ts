@@ -132,7 +132,7 @@ export interface RaftConfig {
    * complete configuration that does not name it.
    */
   readonly followersConfirmReads?: boolean;
-  /** @deprecated This has no effect, because reads never wait for the sync of new entries. */
+  /** @deprecated This has no effect, because ordinary reads are confirmed during a sync. */
   readonly earlyReads?: boolean;
   /**
    * A leader that steps down because it hears no quorum tells one of the silent voters to campaign

@@ -384,7 +384,14 @@ export class RawNode {
       ownMessages: own,
       lastCommitted: null,
     };
-    return { number, entries, messages: this.#takeImmediate(), persistedMessages: promises };
+    const readStates = raft.takeReadStates();
+    return {
+      number,
+      entries,
+      readStates,
+      messages: this.#takeImmediate(),
+      persistedMessages: promises,
+    };
   }
 
   /** Returns true if this message can change neither the term, nor the vote, nor the role. */

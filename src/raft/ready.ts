@@ -88,6 +88,7 @@ export interface LightReady {
 export interface AppendReady {
   readonly number: number;
   readonly entries: readonly Entry[];
+  readonly readStates: readonly ReadState[];
   /** These may be sent at once, even by a follower, because they promise only the stored term. */
   readonly messages: readonly Message[];
   readonly persistedMessages: readonly Message[];

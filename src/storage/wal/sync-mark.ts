@@ -31,8 +31,8 @@ export function readSyncMark(operations: Uint8Array): number | null {
 
 /**
  * The RocksDB sequence number of the last synced write, in memory that is shared by the threads
- * that have the same database open. It needs no atomic operations, because the threads write to the
- * database alternately and exchange a message at each handover, which makes the change visible.
+ * that have the same database open. It needs no atomic operations, because a thread that still sees
+ * an earlier number only claims less than is true.
  */
 export class SyncedSequence {
   readonly shared: SharedArrayBuffer;

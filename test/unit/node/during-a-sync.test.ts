@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { RaftNode } from "../../../src/node.ts";
 import { Gate, observe } from "../../support/gate.ts";
 import { FOREVER, MemoryCluster } from "../../support/memory-cluster.ts";
-import { bytes, nextIteration } from "../../support/node-harness.ts";
+import { bytes, nextIteration, startLeader, TICK_MS } from "../../support/node-harness.ts";
 
 let cluster: MemoryCluster;
 let leader: RaftNode;
@@ -66,6 +66,25 @@ describe("while new entries are being synced", () => {
     expect(write.state).toBe("pending");
   });
 
+  it.each([1, 2])(
+    "member %i begins the next round of reads as soon as one has ended",
+    async (nodeId) => {
+      hold(1, 2, 3);
+      observe(leader.propose(bytes("held"), FOREVER));
+      await quiesce();
+      const { node } = cluster.member(nodeId);
+
+      const first = observe(node.read(FOREVER));
+      for (let microtasks = 0; microtasks < 20; microtasks += 1) {
+        await Promise.resolve();
+      }
+      const second = observe(node.read(FOREVER));
+      await quiesce();
+
+      expect([first.state, second.state]).toEqual(["resolved", "resolved"]);
+    },
+  );
+
   it("a follower forwards a proposal", async () => {
     hold(2);
     await leader.propose(bytes("first"), FOREVER);
@@ -88,4 +107,21 @@ describe("while new entries are being synced", () => {
     const successor = [2, 3].map((id) => cluster.member(id).node).find((node) => node.isLeader());
     expect(successor?.status().term).toBeGreaterThan(leader.status().term);
   });
+});
+
+it("answers a read although every write blocks the thread for several ticks", async () => {
+  const { node, storage, clock } = await startLeader();
+  let writes = 0;
+  storage.beforeWrite = ({ kind }) => {
+    if (kind === "writeBatch" && ++writes < 20) {
+      clock.advance(4 * TICK_MS);
+      observe(node.propose(bytes("next"), FOREVER));
+    }
+  };
+  observe(node.propose(bytes("first"), FOREVER));
+
+  await node.read(FOREVER);
+
+  expect(writes).toBeLessThan(5);
+  await node.close();
 });

@@ -45,9 +45,9 @@ mutants:
     edits:
       - file: src/raft/raw-node.ts
         before: |-
-          messages: this.#takeImmediate(), persistedMessages: promises }
+          messages: this.#takeImmediate(), persistedMessages: promises
         after: |-
-          messages: [...this.#takeImmediate(), ...promises], persistedMessages: [] }
+          messages: [...this.#takeImmediate(), ...promises], persistedMessages: []
   - name: other-terms-during-a-sync
     group: sync
     rule: "only messages of the current term are stepped during a sync"
