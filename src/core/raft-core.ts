@@ -260,7 +260,7 @@ export class RaftCore {
     [this.#ready, this.#stage] = [ready, "ready"];
     this.#softState = ready.softState ?? this.#softState;
     this.#hardState = ready.hardState ?? this.#hardState;
-    this.#commit = this.#hardState.commit;
+    this.#commit = Math.max(this.#commit, this.#hardState.commit);
     return {
       kind: "ready",
       number: ready.number,

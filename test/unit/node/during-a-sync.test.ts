@@ -109,6 +109,15 @@ describe("while new entries are being synced", () => {
   });
 });
 
+it("reports a commit index that never falls behind the applied index", async () => {
+  await leader.propose(bytes("a"), FOREVER);
+  await leader.read(FOREVER);
+  await cluster.tick();
+
+  const metrics = await cluster.member(1).registry.metrics();
+  expect(metrics).toContain(`raft_commit_index ${leader.status().commit}\n`);
+});
+
 it("answers a read although every write blocks the thread for several ticks", async () => {
   const { node, storage, clock } = await startLeader();
   let writes = 0;
