@@ -87,7 +87,7 @@ async function followPages(context: ScenarioContext, folder: string): Promise<vo
   await step(UPGRADE_PAGE, async () => {
     const printed = await run(commandsOf(context, UPGRADE_PAGE, namespace).join(""));
     check(/ demo +\S+ +\d+$/m.test(printed), `no disk format is listed: ${printed}`);
-    await run("kubectl get pod demo-0 -o yaml | grep -e --new-formats-after-seconds=604800");
+    await run("kubectl get raft demo -o yaml | grep WithinFormatLimit");
   });
   await step("a second operator", async () => {
     await follow("installSecond");
