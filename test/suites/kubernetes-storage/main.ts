@@ -8,7 +8,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { PATIENT_NODE } from "../../support/patience.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { buildStorageTests } from "./build.ts";
 
 /** These watch from revision 1, so each needs a store that no other test has written to. */
@@ -34,6 +34,8 @@ async function runTests(
   const cluster = await RaftCluster.bootstrap({
     size: members,
     isDirect: true,
+    // Longer election timeouts would raise the shortest lease beyond what the tests wait for.
+    elections: USUAL_ELECTIONS,
     args: [PATIENT_NODE, "--watch-progress-seconds=1"],
   });
   try {
