@@ -18,6 +18,7 @@ const EVERYWHERE: Steps = {
   "the storage tests":
     "node_modules/vitest/vitest.mjs run test/unit/storage test/integration/storage",
   "the damage tests": "node_modules/vitest/vitest.mjs run test/integration/damage",
+  "the limit of the manifest": "test/suites/processors/manifest.ts",
   "the demo": "dist/cli/raftctl.js demo",
 };
 const STEPS: Readonly<Record<Architecture, Steps>> = {
