@@ -113,7 +113,7 @@ tests:
       - <<: *at
         eval_time: 10m
         exp_samples:
-          - { labels: '{alertname="RaftIndexFailed", raftcluster="twice", index="a.b"}', value: 1 }
+          - { labels: '{alertname="RaftIndexFailed", raftcluster="twice"}', value: 1 }
           - &kept { labels: '{alertname="RaftTimersFailed", raftcluster="kept"}', value: 1 }
       - <<: *at
         eval_time: 110m

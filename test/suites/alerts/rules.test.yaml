@@ -209,10 +209,10 @@ tests:
     promql_expr_test:
       - &early
         expr: count by (raftcluster) (ALERTS{alertname="RaftHistoryCompactedEarly"})
-        eval_time: 10m
+        eval_time: 9m
         exp_samples: []
       - <<: *early
-        eval_time: 11m
+        eval_time: 10m
         exp_samples:
           - { labels: '{raftcluster="small"}', value: 1 }
       - <<: *early

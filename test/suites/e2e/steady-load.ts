@@ -46,10 +46,16 @@ export class SteadyLoad implements Disposable {
     return ((this.#count - first) * 1000) / (Date.now() - startMs);
   }
 
-  /** Drops the history before a revision, by default before the current one. */
+  /**
+   * Drops the history before a revision, by default before the current one. Without `physical`, the
+   * members would keep it for the archiver.
+   */
   async compact(revision?: number): Promise<void> {
     const { header } = await this.#client.call(KV.Range, { key: Buffer.from("none") });
-    await this.#client.call(KV.Compact, { revision: revision ?? header?.revision ?? 0 });
+    await this.#client.call(KV.Compact, {
+      revision: revision ?? header?.revision ?? 0,
+      physical: true,
+    });
   }
 
   /** Checks that another cluster has exactly the state of one revision, and returns that. */
