@@ -18,8 +18,9 @@ export const WITH_USERS = {
 
 /** Returns the block of a page that contains the text. No terminal could answer its questions. */
 export function blockWith(page: string, text: string): string {
-  const block = readCommands(page, "nobody").find((one) => one.text.includes(text));
+  const [block, other] = readCommands(page, "nobody").filter((one) => one.text.includes(text));
   check(block !== undefined, `${page} has no commands with ${text}`);
+  check(other === undefined, `${page} has several blocks with ${text}`);
   return block.text.replaceAll(/^kubectl raft (?:promote|reopen) (?!.*--dry-run).*/gm, "$& --yes");
 }
 

@@ -151,6 +151,11 @@ export class Suite {
       root: this.#options.root,
       createNamespace: async (suffix) => {
         const name = `raft-e2e-${this.#options.runId}-${suffix}`;
+        if (this.#namespaces.includes(name)) {
+          // The namespace of an earlier scenario may still be terminating.
+          const gone = ["wait", "--for=delete", `namespace/${name}`, "--timeout=3m"];
+          await this.#dependencies.kubernetes.try(gone);
+        }
         this.#namespaces.push(name);
         return this.createNamespace(name);
       },

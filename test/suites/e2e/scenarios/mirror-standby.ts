@@ -15,6 +15,7 @@ import { check, type Scenario } from "../scenario.ts";
 import { follow, type Sites, withSites } from "../two-sites.ts";
 
 const ROLLBACK_PAGE = "docs/operating/promotion.md";
+const SWITCHOVER = "--context west --dry-run";
 const SPEC = { ...WITH_USERS, replicas: 1, auth: { mode: "Require", namespaceSelector: {} } };
 
 export const MIRROR_STANDBY: Scenario = {
@@ -73,7 +74,7 @@ async function switchOver(sites: Sites, destination: Destination): Promise<void>
     await untilWaiting(west, "raftbackup/early");
     await redeclareUser(east, { from: east, to: west });
   });
-  await step("it is promoted", () => follow(sites, "--dry-run"));
+  await step("it is promoted", () => follow(sites, SWITCHOVER));
   const promotedMs = Date.now();
   client = await step("its user becomes ready", () => west.connect("demo", "app", east.namespace));
   await step("its backups run, and so does one of the fenced cluster", async () => {
@@ -94,7 +95,7 @@ async function switchOver(sites: Sites, destination: Destination): Promise<void>
     await west.delete("from-east");
     await follow(reversed, "generic east");
     await redeclareUser(east, { from: west, to: east });
-    await follow(reversed, "--dry-run");
+    await follow(reversed, SWITCHOVER);
     client = await east.connect("demo", "app");
     await writes.continued();
     await writes.verify(() => client.keys());
