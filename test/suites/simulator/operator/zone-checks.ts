@@ -19,7 +19,7 @@ export class ZoneChecks {
   }
 
   /** Returns for each zone how many of these members have their volumes there. */
-  countsOf(members: RaftClusterStatus["members"] = []): ReadonlyMap<string, number> {
+  countsOf(members: readonly { readonly ordinal: number }[] = []): ReadonlyMap<string, number> {
     const zones = members.map(({ ordinal }) => this.#api.state.claims.get(ordinal)?.zone);
     return new Map(
       zoneNames(this.#simulation.options.zones?.count ?? 0).map((name) => [
@@ -67,7 +67,15 @@ export class ZoneChecks {
     if (constraint?.whenUnsatisfiable !== "DoNotSchedule" || operation !== undefined) {
       return;
     }
-    const counts = this.countsOf(members);
+    // The scheduler also counts a pod that waits on an empty volume to become a member.
+    const waiting = [...this.#api.state.pods.values()].filter(
+      (one) =>
+        one.zone !== undefined &&
+        one.isUncounted !== true &&
+        one.terminationDueUs === null &&
+        !members.some(({ ordinal }) => ordinal === one.ordinal),
+    );
+    const counts = this.countsOf([...members, ...waiting]);
     const skew = (counts.get(pod.zone ?? "") ?? 0) - Math.min(...counts.values());
     if (isCurrent && isMember && areAllPlaced && skew > constraint.maxSkew) {
       const sentence = `${pod.name} is restarted, although its zone ${pod.zone} has a skew of ${skew}`;
