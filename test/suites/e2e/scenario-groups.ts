@@ -7,6 +7,7 @@ import {
   ARCHIVE_SUSPENSION,
   CONTINUOUS_BACKUP,
 } from "./scenarios/continuous-backup.ts";
+import { CONTROL_PLANE_PAGE } from "./scenarios/control-plane-page.ts";
 import { COORDINATOR, TUTORIAL_PAGE } from "./scenarios/coordinator.ts";
 import { CREDENTIAL_ROTATION } from "./scenarios/credential-rotation.ts";
 import { DAMAGED_MEMBER } from "./scenarios/damaged-member.ts";
@@ -106,6 +107,7 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
     MANIFEST_FILES,
     LIVE_PAGE,
     SNAPSHOTS,
+    CONTROL_PLANE_PAGE,
     MANUAL,
   ],
   scaling: [

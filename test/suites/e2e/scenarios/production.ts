@@ -1,28 +1,22 @@
-import { spawnSync } from "node:child_process";
-import { readFile, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { GetObjectCommand } from "@aws-sdk/client-s3";
-import { parseAllDocuments } from "yaml";
 import { selectorText } from "../../../../src/operator/crd/names.ts";
 import type { S3Server } from "../../../support/s3-server.ts";
-import { backupWith, BUCKET, hasEnded, unableToReachS3, withS3Server } from "../backups.ts";
+import { backupWith, BUCKET, hasEnded, withS3Server } from "../backups.ts";
 import type { ClusterRef } from "../clients.ts";
 import { checkSpread, ZONE } from "../placement.ts";
 import { type PodObject, waitFor } from "../kubernetes.ts";
-import { PAGES } from "../manual-pages.ts";
-import { commandsOf, inManualFolder, runManual } from "../manual-shell.ts";
+import { inManualFolder, runManual } from "../manual-shell.ts";
+import { goToProduction, unableToGoToProduction } from "../production-page.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { checkConfined } from "../user-secrets.ts";
 
-const [PAGE] = PAGES.production;
 const WAIT_MAX_MS = 180_000;
 
 export const PRODUCTION: Scenario = {
   name: "going to production: the page's commands and its manifest",
-  unable: (context) =>
-    spawnSync("age-keygen", ["--version"]).status === 0
-      ? unableToReachS3(context)
-      : "the page needs age, which is not installed",
+  unable: unableToGoToProduction,
   run: async (context) => {
     try {
       await withS3Server((server) =>
@@ -45,18 +39,7 @@ async function followPage(
   const run = (script: string): Promise<string> =>
     runManual(context, { script, folder, namespace, cwd: folder });
 
-  await step(PAGE, async () => {
-    await writeFile(join(folder, "production.yaml"), await manifestFor(context, server));
-    const variables = Object.entries(server.environment).map(
-      ([name, value]) => `${name}=${value}\n`,
-    );
-    const script = [...variables, ...commandsOf(context, PAGE, namespace)].join("");
-    const printed = await run(script);
-    check(
-      /restore:.*backup-key/s.test(printed),
-      `there is no manifest for a restore in ${printed}`,
-    );
-  });
+  await goToProduction(context, server, { folder, namespace });
   await step("the cluster cannot be deleted", async () => {
     const { stderr } = await context.kubernetes.try(["delete", "raft/prod", "-n", namespace]);
     check(stderr.includes("spec.deletionProtection"), `kubectl printed ${stderr}`);
@@ -80,22 +63,6 @@ async function followPage(
   await step("with only two zones, a member stays Pending instead of sharing a zone", () =>
     checkTwoZonesRefused(context, cluster),
   );
-}
-
-/** Returns the sample with the test's bucket, and without any other change. */
-async function manifestFor({ root }: ScenarioContext, server: S3Server): Promise<string> {
-  const sample = await readFile(join(root, "manifests/samples/production.yaml"), "utf8");
-  const [cluster, ...others] = parseAllDocuments(sample);
-  check(cluster?.get("kind") === "RaftCluster", "the sample does not begin with its cluster");
-  const s3 = {
-    bucket: BUCKET,
-    endpoint: server.endpoint,
-    region: server.environment["AWS_REGION"],
-  };
-  for (const [field, value] of Object.entries(s3)) {
-    cluster.setIn(["spec", "backup", "destination", "s3", field], value);
-  }
-  return [cluster, ...others].map(String).join("");
 }
 
 /** The default anti-affinity also spreads the members, so only this check tests the constraint. */
