@@ -1607,20 +1607,15 @@ mutants:
     group: core
     rule: "a vote counts only where the voter has committed nothing else than the candidate's log has"
     source: "found by the simulator, profile restored, seed 548"
-    killedBy: sim
-    profile: restored
+    # Fewer than one seed in 500 meets it, so a change of the random draws could let it survive.
+    killedBy: integration
+    suites: [test/unit/raft/divergence.test.ts]
     edits:
       - file: src/raft/candidate.ts
         before: |-
           !message.reject && !couldNotFollow(raft, message)
         after: |-
           !message.reject && typeof couldNotFollow === "function"
-      # Clocks that are right keep an older history from being elected at all.
-      - file: src/raft/raft.ts
-        before: |-
-          return byCalendar > next ? byCalendar : apart;
-        after: |-
-          return byCalendar > next ? apart : apart;
   - name: compaction-forgotten-after-snapshot
     group: state-machine
     rule: "a member that got a snapshot refuses what was compacted"
