@@ -54,7 +54,7 @@ async function followPage(
     await changeSpec(join(folder, "production.yaml"), settings.text);
     await run(`kubectl apply --filename production.yaml\n${commandWith("label namespace")}`);
     await run(`kubectl apply --filename - <<EOF\n${tenant.text}EOF\n${commandWith("wait")}`);
-    return await secretOf(context, "vc1-etcd", team);
+    return await secretOf(context, "vc1", team);
   });
   const endpoint = `https://prod-client.${namespace}.svc:${CLIENT_PORT}`;
   check(files["endpoint"] === endpoint, `the Secret's endpoint is ${files["endpoint"]}`);
