@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse, parseAllDocuments } from "yaml";
 import { CLIENT_PORT, podName } from "../../../../src/operator/crd/names.ts";
+import { rfc3339 } from "../../../../src/operator/crd/rfc3339.ts";
 import { textAt } from "../../../../src/utils/json.ts";
 import { KubeApiServer } from "../../../support/kube-apiserver.ts";
 import { readBlocks } from "../../../support/manual.ts";
@@ -120,7 +121,7 @@ async function changeSpec(file: string, settings: string): Promise<void> {
 async function writeTwice(apiServer: KubeApiServer): Promise<string> {
   await create(apiServer, "earlier");
   await sleep(APART_MS);
-  const time = new Date().toISOString().replace(/\.\d+/, "");
+  const time = rfc3339(Date.now());
   await sleep(APART_MS);
   await create(apiServer, "later");
   return time;
