@@ -110,7 +110,12 @@ describe("while new entries are being synced", () => {
 });
 
 it("reports a commit index that never falls behind the applied index", async () => {
-  await leader.propose(bytes("a"), FOREVER);
+  // The followers answer first, so the leader's own sync commits the entry, without a hard state.
+  const ownSync = hold(1);
+  const write = leader.propose(bytes("a"), FOREVER);
+  await quiesce();
+  ownSync.open();
+  await write;
   await leader.read(FOREVER);
   await cluster.tick();
 
