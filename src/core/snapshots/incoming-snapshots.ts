@@ -6,7 +6,7 @@ import type {
   SnapshotMetadata,
   Term,
 } from "../../raft/index.ts";
-import type { StateMachine } from "../../state-machine/types.ts";
+import type { StateMachine, StateStage } from "../../state-machine/types.ts";
 import type { MemberBook, StagedSnapshot, StagedState, Storage } from "../../storage/types.ts";
 import { endChunks } from "../../transport/chunks.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotTransfer } from "../../transport/types.ts";
@@ -18,6 +18,7 @@ import type { Logger } from "../../utils/logger.ts";
 import type { NodeMetrics } from "../node-metrics.ts";
 import type { NodeCrashPoint } from "../crash-points.ts";
 import { RaftError } from "../errors.ts";
+import { SkippableChunks } from "./skippable-chunks.ts";
 import { decodeSnapshotDescription } from "./snapshot-description.ts";
 import type { SnapshotSpace } from "./snapshot-space.ts";
 import { untilAborted } from "../requests/until-aborted.ts";
@@ -297,18 +298,24 @@ export class IncomingSnapshots {
     { formatVersion = FORMAT_VERSION_FIRST }: MemberBook,
   ): Promise<StagedState> {
     const { storage, space, stateMachine, crashPoint } = this.#dependencies;
-    return await space.use(async (guard) => {
+    const reading = new SkippableChunks(chunks);
+    const write = async (guard: (state: StateStage) => StateStage): Promise<StagedState> => {
       const state = await storage.stage({ formatVersion });
       crashPoint("node-before-stage");
       try {
-        await stateMachine.applySnapshot(chunks, { ...guard(state), formatVersion });
+        await stateMachine.applySnapshot(reading, { ...guard(state), formatVersion });
         crashPoint("node-after-stage");
         return state;
       } catch (error) {
         await this.#discardState(state);
         throw error;
       }
-    });
+    };
+    try {
+      return await space.use(write, () => reading.skipRest());
+    } finally {
+      this.#end(chunks);
+    }
   }
 
   #replaceArrived(next: Arrived): void {

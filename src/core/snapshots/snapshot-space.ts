@@ -42,8 +42,8 @@ export interface SnapshotSpaceDependencies {
  * of the state, this member deletes its own copy, which is outdated and about to be replaced.
  * Otherwise the member could never catch up.
  *
- * A transfer that runs out of space fails. The sender retries by itself, and by then the space has
- * been freed.
+ * A transfer that runs out of space is read to its end without being stored, and then fails. The
+ * sender retries by itself, and by then the space has been freed.
  */
 export class SnapshotSpace {
   readonly #mayGiveUpState: boolean;
@@ -62,9 +62,13 @@ export class SnapshotSpace {
    * space before each of its writes. If space runs out, this member deletes its outdated state if
    * it may, so that the sender's next attempt can succeed.
    *
-   * @throws RaftError STORAGE if the volume has no space; the errors of `stage`.
+   * @param skipRest Reads the rest of the snapshot, and rejects unless all of it has arrived.
+   * @throws RaftError STORAGE if the volume has no space; the errors of `stage` and `skipRest`.
    */
-  async use<T>(stage: (guard: (state: StateStage) => StateStage) => Promise<T>): Promise<T> {
+  async use<T>(
+    stage: (guard: (state: StateStage) => StateStage) => Promise<T>,
+    skipRest: () => Promise<void>,
+  ): Promise<T> {
     try {
       await this.#check();
       return await stage((state) => ({
@@ -75,6 +79,9 @@ export class SnapshotSpace {
       }));
     } catch (error) {
       if (error instanceof NoSpaceError && this.#isKept) {
+        // The sender may have damage that it has not found yet, and this member the last good copy.
+        // Only a complete transfer shows that the state can be replaced.
+        await skipRest();
         await this.#giveUpState();
       }
       throw error;

@@ -576,8 +576,8 @@ export class KvStateMachine implements StateMachine {
   } {
     options.signal.throwIfAborted();
     if (options.reader?.kind === "peer" && (this.repairs?.unrepairedValues().length ?? 0) > 0) {
-      // The transfer could not be completed, and the peer might give up its own state to make room
-      // for it. That state may have the last good copy.
+      // The transfer could not be completed, and a peer of an older release might give up its own
+      // state to make room for it. That state may have the last good copy.
       const facts = { code: "REJECTED", rejection: "FAILED_PRECONDITION" } as const;
       throw new StateMachineError("this member has damaged values that are not repaired", facts);
     }

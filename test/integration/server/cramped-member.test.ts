@@ -3,9 +3,11 @@ import { readdir, rm, stat, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
+import { FULL_VOLUME_EVENTS } from "../../../src/storage/space/full-volume.ts";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import type { RaftCluster } from "../../support/raft-cluster.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { DamageProbe, valueOf } from "../damage/damage-probe.ts";
 import { startCluster } from "../../support/test-members.ts";
 
 /** The one whose volume has no room for a second copy of the state. */
@@ -47,14 +49,17 @@ async function compact(cluster: RaftCluster, revision: number): Promise<void> {
   channel.close();
 }
 
-it("a member without room for two copies gives up its old state, dies at every step of that, and catches up", async () => {
-  const environment: Record<string, string> = {};
-  const cluster = await startCluster({
+async function startWithLimit(environment: Record<string, string> = {}): Promise<RaftCluster> {
+  return await startCluster({
     size: 3,
     args: ["--log-retain-entries=1", "--log-retain-bytes=65536"],
     argsOf: new Map([[CRAMPED, [`--disk-limit-mb=${VOLUME_MIB}`]]]),
     environment,
   });
+}
+
+/** Leaves the member stopped, in need of a snapshot, and without space for one. */
+async function leaveBehind(cluster: RaftCluster): Promise<void> {
   const write = async (): Promise<void> => {
     const channel = GrpcChannel.open(cluster.node(1).addresses.client);
     for (let count = 0; count < LARGE_VALUES; count += 1) {
@@ -79,6 +84,12 @@ it("a member without room for two copies gives up its old state, dies at every s
   await compact(cluster, 4 * LARGE_VALUES + 1);
   // More than the margin, so that writes go on; less than a second copy would have to leave.
   await leave(cluster.dataFolder(CRAMPED), 1.1 * MARGIN_MIB);
+}
+
+it("a member without room for two copies gives up its old state, dies at every step of that, and catches up", async () => {
+  const environment: Record<string, string> = {};
+  const cluster = await startWithLimit(environment);
+  await leaveBehind(cluster);
 
   for (const point of CRASH_POINTS) {
     environment["RAFT_CRASH_AT"] = point;
@@ -97,4 +108,26 @@ it("a member without room for two copies gives up its old state, dies at every s
   });
   await rm(join(cluster.dataFolder(CRAMPED), BALLAST));
   await cluster.put(CRAMPED, "after", "1");
+});
+
+it("a member keeps the last good copy of a value until the others have repaired theirs", async () => {
+  const cluster = await startWithLimit();
+  const probe = new DamageProbe(cluster);
+  await probe.write(["precious"]);
+  await leaveBehind(cluster);
+  // Neither of them knows of the damage, so the leader starts to send a snapshot.
+  await probe.damage(1, "precious");
+  await probe.damage(2, "precious");
+
+  const cramped = await cluster.start(CRAMPED);
+
+  await cluster.until("the member has given up its state", () =>
+    cramped.logLines.some((line) => line.includes(FULL_VOLUME_EVENTS.stateGivenUp)),
+  );
+  const copies = [await probe.get(1, "precious"), await probe.get(2, "precious")];
+  expect(copies).toContainEqual(valueOf("precious"));
+  await cluster.until("the member has caught up", async () => {
+    return (await cluster.getStale(CRAMPED, "greeting").catch(() => null)) === "new";
+  });
+  expect(await probe.get(CRAMPED, "precious")).toEqual(valueOf("precious"));
 });

@@ -70,6 +70,7 @@ async function receive(
   space: SnapshotSpace,
   storage: CrampedStorage,
   freeMib: readonly number[],
+  skipRest: () => Promise<void> = () => Promise.resolve(),
 ): Promise<string> {
   const stage: StateStage = { write: async () => undefined };
   try {
@@ -79,7 +80,7 @@ async function receive(
         storage.freeMib = left;
         await guarded.write([]);
       }
-    });
+    }, skipRest);
     return "received";
   } catch (error) {
     return String(error);
@@ -104,6 +105,14 @@ describe("space for a snapshot", () => {
     expect(waits).toBe(50);
     freedWhileWaiting = 1;
     expect(await receive(space, storage, [90])).toBe("received");
+  });
+
+  it("is not made for a snapshot that its sender cannot complete", async () => {
+    const { space, storage } = createSpace();
+    const skipRest = (): Promise<void> => Promise.reject(new Error("cut short"));
+
+    expect(await receive(space, storage, [300, 159], skipRest)).toMatch(/cut short/);
+    expect(storage.isStateMissing()).toBe(false);
   });
 
   it("is not made before all members know of such volumes, by a leader, or where it is not allowed", async () => {
