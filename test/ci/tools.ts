@@ -14,7 +14,8 @@ export const OLDEST = "KUBERNETES_VERSION=1.30.3";
 
 function apt(packages: string): string {
   const install = `apt-get install -y -qq --no-install-recommends ${packages}`;
-  return `apt-get update -qq && DEBIAN_FRONTEND=noninteractive ${install}`;
+  // Two shards may start together, and `apt-get update` fails instead of waiting for the other.
+  return `flock --close /run/lock/raftcluster-apt sh -c 'apt-get update -qq && DEBIAN_FRONTEND=noninteractive ${install}'`;
 }
 
 function debian(programs: string, packages: string = programs): Tool {
