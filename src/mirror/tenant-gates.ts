@@ -45,12 +45,22 @@ export function rowsDuring(
     const copy = copiedGates.get(prefixOf(row)) ?? NEVER_CLOSED;
     const rewind = {
       revision: isTenantRow(row) ? span.from : Math.min(span.through, gate.historyFrom - 1),
-      // A closed copy may be in the middle of any earlier attempt.
-      knownAttempt: () => (copy.state === "open" ? copy.attempt : 0),
+      knownAttempt: () => attemptOfKeys(copy),
       unhiddenUntil: span.from,
     };
     return { key: row.key, value: authValueAt(row, rewind) };
   });
+}
+
+/** Returns an attempt that the source's gate had reached when it had the keys of the copy. */
+function attemptOfKeys({ state, attempt, closedAt, historyFrom }: Gate): number {
+  if (state !== "open") {
+    // A closed copy may be in the middle of any earlier attempt.
+    return 0;
+  }
+  // A copy is also open while its keys are from before the source's last closing. Its attempt then
+  // counts that closing and perhaps the opening, and its history was set back to before them.
+  return historyFrom > closedAt ? attempt : Math.max(0, attempt - 2);
 }
 
 function isTenantGate({ key }: KeyValue): boolean {
