@@ -37,15 +37,7 @@ export class BriefReporter extends DefaultReporter {
   override reportTestSummary(...summary: Parameters<DefaultReporter["reportTestSummary"]>): void {
     // Vitest also counts the tests that a name filter leaves out as skipped.
     if (this.ctx.config.testNamePattern === undefined) {
-      const skipped = this.ctx.state
-        .getTestModules()
-        .flatMap((module) => [...module.children.allTests("skipped")])
-        .map((test) => {
-          const result = test.result();
-          const note = result.state === "skipped" ? result.note : undefined;
-          const name = note === undefined ? test.fullName : `${test.fullName} (${note})`;
-          return { file: test.module.relativeModuleId, name };
-        });
+      const skipped = this.ctx.state.getTestModules().flatMap((module) => skipsOf(module));
       // `.ci/run` collects these lines, and repeats them at its end.
       const lines =
         process.env["RAFT_NAME_SKIPS"] === "1"
@@ -57,6 +49,18 @@ export class BriefReporter extends DefaultReporter {
     }
     super.reportTestSummary(...summary);
   }
+}
+
+/** Returns the skipped tests of a file. A reason that a test gave as it ran follows its name. */
+export function skipsOf(
+  module: TestModule,
+): readonly { readonly file: string; readonly name: string }[] {
+  return [...module.children.allTests("skipped")].map((test) => {
+    const result = test.result();
+    const note = result.state === "skipped" ? result.note : undefined;
+    const name = note === undefined ? test.fullName : `${test.fullName} (${note})`;
+    return { file: module.relativeModuleId, name };
+  });
 }
 
 /**

@@ -1,6 +1,7 @@
 import process from "node:process";
 import { stripVTControlCharacters } from "node:util";
 import type { Reporter, SerializedError, TestModule } from "vitest/node";
+import { skipsOf } from "../../support/brief-reporter.ts";
 import { needsRealTime } from "./real-time.ts";
 
 /** What a test run tells the process that started it. */
@@ -15,6 +16,7 @@ export type Progress =
       readonly failures: readonly string[];
       /** The tests that opt out of pauses. */
       readonly realTime: readonly string[];
+      readonly skipped: readonly string[];
     };
 
 function tell(progress: Progress): void {
@@ -55,13 +57,14 @@ export class ProgressReporter implements Reporter {
     const ms = collectDuration + duration;
     const names = [...module.children.allTests()].map((test) => test.fullName);
     const realTime = names.filter((name) => needsRealTime(name));
-    tell({ kind: "end", file, ms, failures: failuresOf(module), realTime });
+    const skipped = skipsOf(module).map(({ name }) => name);
+    tell({ kind: "end", file, ms, failures: failuresOf(module), realTime, skipped });
   }
 
   onTestRunEnd(_modules: readonly TestModule[], errors: readonly SerializedError[]): void {
     if (errors.length > 0) {
       const failures = errors.map((error) => textOf(error));
-      tell({ kind: "end", file: null, ms: 0, failures, realTime: [] });
+      tell({ kind: "end", file: null, ms: 0, failures, realTime: [], skipped: [] });
     }
   }
 }

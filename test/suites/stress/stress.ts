@@ -30,6 +30,7 @@ export class Stress {
   readonly #tally = new Tally();
   readonly #running = new Set<TestRun>();
   readonly #realTime = new Set<string>();
+  readonly #skipped = new Set<string>();
   #started = 0;
   #failedRuns = 0;
   #fileCount = 0;
@@ -54,6 +55,8 @@ export class Stress {
       const names = [...this.#realTime].toSorted();
       console.log([`Tests that opted out of pauses: ${names.length}`, ...names].join("\n  "));
     }
+    // `.ci/run` collects these lines, and fails if a test was skipped without a good reason.
+    [...this.#skipped].toSorted().forEach((name) => console.log(`SKIPPED ${name}`));
     this.#say(`${this.#progress()}, beside ${busy} busy loops`);
     if (this.#failedRuns === 0) {
       rmSync(this.#folder, { recursive: true });
@@ -104,10 +107,11 @@ export class Stress {
       this.#fileCount = progress.files;
       return;
     }
-    const { file, ms, failures, realTime } = progress;
+    const { file, ms, failures, realTime, skipped } = progress;
     if (file !== null) {
       this.#tally.add(file, { ms, failed: failures.length > 0 });
       realTime.forEach((name) => this.#realTime.add(`${file} > ${name}`));
+      skipped.forEach((name) => this.#skipped.add(`${file} > ${name}`));
       if (this.#options.pauses) {
         const result = failures.length > 0 ? "failed" : "passed";
         this.#say(`${result} in ${(ms / 1000).toFixed(1)} s: ${file}`);
