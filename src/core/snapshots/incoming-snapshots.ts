@@ -251,7 +251,10 @@ export class IncomingSnapshots {
         indexOf(message) <= storage.appliedIndex() && storage.isStateMissing?.() !== true;
       const state = isKnown
         ? null
-        : await this.#stage(countChunks(untilAborted(chunks, signal), progress), memberBook);
+        : await this.#stage(countChunks(untilAborted(chunks, signal), progress), {
+            index: indexOf(message),
+            memberBook,
+          });
       const { metadata } = message.snapshot;
       this.#replaceArrived({
         message,
@@ -295,8 +298,9 @@ export class IncomingSnapshots {
    */
   async #stage(
     chunks: AsyncIterable<Uint8Array>,
-    { formatVersion = FORMAT_VERSION_FIRST }: MemberBook,
+    { index, memberBook }: { readonly index: LogIndex; readonly memberBook: MemberBook },
   ): Promise<StagedState> {
+    const { formatVersion = FORMAT_VERSION_FIRST } = memberBook;
     const { storage, space, stateMachine, crashPoint } = this.#dependencies;
     const reading = new SkippableChunks(chunks);
     const write = async (guard: (state: StateStage) => StateStage): Promise<StagedState> => {
@@ -312,7 +316,7 @@ export class IncomingSnapshots {
       }
     };
     try {
-      return await space.use(write, () => reading.skipRest());
+      return await space.use(write, { index, skipRest: () => reading.skipRest() });
     } finally {
       this.#end(chunks);
     }

@@ -1,4 +1,4 @@
-import type { StepResult } from "../../raft/index.ts";
+import type { LogIndex, StepResult } from "../../raft/index.ts";
 import type { StateStage } from "../../state-machine/types.ts";
 import { FULL_VOLUME_EVENTS, noSpaceForSnapshot } from "../../storage/space/full-volume.ts";
 import type { Storage } from "../../storage/types.ts";
@@ -26,7 +26,7 @@ const WAIT_MS = 200;
 const WAITS_MAX = 50;
 
 export interface SnapshotSpaceDependencies {
-  readonly storage: Pick<Storage, "space" | "giveUpState" | "isStateMissing">;
+  readonly storage: Pick<Storage, "space" | "appliedIndex" | "giveUpState" | "isStateMissing">;
   readonly core: { giveUpState(): StepResult };
   /** Provides the newest data format version that all members support. */
   readonly formats: { readonly usable: number };
@@ -35,6 +35,13 @@ export interface SnapshotSpaceDependencies {
   readonly crashPoint: CrashPointHook<NodeCrashPoint>;
   readonly clock: Pick<Clock, "after">;
   readonly logger: Logger;
+}
+
+/** The snapshot that needs the space. */
+export interface SpaceRequest {
+  readonly index: LogIndex;
+  /** Reads the rest of the snapshot, and rejects unless all of it has arrived. */
+  readonly skipRest: () => Promise<void>;
 }
 
 /**
@@ -62,13 +69,13 @@ export class SnapshotSpace {
    * space before each of its writes. If space runs out, this member deletes its outdated state if
    * it may, so that the sender's next attempt can succeed.
    *
-   * @param skipRest Reads the rest of the snapshot, and rejects unless all of it has arrived.
    * @throws RaftError STORAGE if the volume has no space; the errors of `stage` and `skipRest`.
    */
   async use<T>(
     stage: (guard: (state: StateStage) => StateStage) => Promise<T>,
-    skipRest: () => Promise<void>,
+    { index, skipRest }: SpaceRequest,
   ): Promise<T> {
+    const freeBytesBefore = this.#dependencies.storage.space?.()?.freeBytes ?? 0;
     try {
       await this.#check();
       return await stage((state) => ({
@@ -82,7 +89,9 @@ export class SnapshotSpace {
         // The sender may have damage that it has not found yet, and this member the last good copy.
         // Only a complete transfer shows that the state can be replaced.
         await skipRest();
-        await this.#giveUpState();
+        if (!this.#hasGainedSpace(freeBytesBefore)) {
+          await this.#giveUpState(index);
+        }
       }
       throw error;
     }
@@ -100,6 +109,12 @@ export class SnapshotSpace {
       storage.isStateMissing?.() === false &&
       formats.usable >= FORMAT_VERSION_MISSING_STATE
     );
+  }
+
+  /** If the volume was enlarged during a transfer, the next one may fit beside the state. */
+  #hasGainedSpace(freeBytesBefore: number): boolean {
+    const space = this.#dependencies.storage.space?.();
+    return space !== undefined && space.freeBytes > freeBytesBefore + space.marginBytes;
   }
 
   /**
@@ -128,7 +143,7 @@ export class SnapshotSpace {
   #advice(): string {
     const { storage, formats } = this.#dependencies;
     if (this.#isKept) {
-      return "this member gives up its outdated state to make space";
+      return "this member gives up its outdated state to make space, if that is still necessary";
     }
     if (storage.isStateMissing?.() === true) {
       return "wait until the space of the old state is free, or enlarge the volume";
@@ -138,13 +153,15 @@ export class SnapshotSpace {
       : "enlarge the volume";
   }
 
-  async #giveUpState(): Promise<void> {
+  async #giveUpState(index: LogIndex): Promise<void> {
     const { storage, core, loopTasks, crashPoint, logger } = this.#dependencies;
     await loopTasks(async () => {
       // Check again that the applied state may be deleted to make space for a snapshot. While this
       // task waited for the run loop, the node may have become a candidate, or another task may
-      // have deleted the state already.
-      if (!this.#isKept || core.giveUpState().kind === "ignored") {
+      // have deleted the state already. During the transfer, another leader may also have brought
+      // the state beyond the snapshot, which then says nothing about the copies of newer values.
+      const isOutdated = storage.appliedIndex() < index;
+      if (!this.#isKept || !isOutdated || core.giveUpState().kind === "ignored") {
         return;
       }
       crashPoint("node-before-give-up");

@@ -6,6 +6,8 @@ import type { StorageSpace } from "../../../../src/storage/types.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
 
+const SNAPSHOT_INDEX = 60;
+
 let waits = 0;
 let freedWhileWaiting = 0;
 
@@ -22,6 +24,11 @@ interface Parts {
 
 class CrampedStorage extends MemoryStorage {
   freeMib = 400;
+  applied = 0;
+
+  override appliedIndex(): number {
+    return this.applied;
+  }
 
   space(): StorageSpace {
     return {
@@ -74,13 +81,16 @@ async function receive(
 ): Promise<string> {
   const stage: StateStage = { write: async () => undefined };
   try {
-    await space.use(async (guard) => {
-      const guarded = guard(stage);
-      for (const left of freeMib) {
-        storage.freeMib = left;
-        await guarded.write([]);
-      }
-    }, skipRest);
+    await space.use(
+      async (guard) => {
+        const guarded = guard(stage);
+        for (const left of freeMib) {
+          storage.freeMib = left;
+          await guarded.write([]);
+        }
+      },
+      { index: SNAPSHOT_INDEX, skipRest },
+    );
     return "received";
   } catch (error) {
     return String(error);
@@ -113,6 +123,28 @@ describe("space for a snapshot", () => {
 
     expect(await receive(space, storage, [300, 159], skipRest)).toMatch(/cut short/);
     expect(storage.isStateMissing()).toBe(false);
+  });
+
+  it("is not made if another leader has brought the state up to date meanwhile", async () => {
+    const { space, storage } = createSpace();
+    const skipRest = async (): Promise<void> => {
+      storage.applied = SNAPSHOT_INDEX;
+    };
+
+    expect(await receive(space, storage, [300, 159], skipRest)).toMatch(/no space/);
+    expect(storage.isStateMissing()).toBe(false);
+  });
+
+  it("is not made if the volume has grown meanwhile, unless it is still too small", async () => {
+    const { space, storage } = createSpace();
+    const skipRest = async (): Promise<void> => {
+      storage.freeMib = 900;
+    };
+
+    expect(await receive(space, storage, [300, 159], skipRest)).toMatch(/no space/);
+    expect(storage.isStateMissing()).toBe(false);
+    expect(await receive(space, storage, [300, 159], skipRest)).toMatch(/no space/);
+    expect(storage.isStateMissing()).toBe(true);
   });
 
   it("is not made before all members know of such volumes, by a leader, or where it is not allowed", async () => {
