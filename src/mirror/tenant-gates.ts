@@ -7,7 +7,12 @@ import { Buffer } from "node:buffer";
 import type { KeyValue } from "../model/key-value.ts";
 import { type Gate, NEVER_CLOSED } from "../model/keyspaces.ts";
 import { compareBytes } from "../state-machine/bytes.ts";
-import { authValueAt, gateKey, isTenantRow } from "../state-machine/kv/auth/auth-rows.ts";
+import {
+  authValueAt,
+  gateKey,
+  isTenantRow,
+  secretOfTenantRow,
+} from "../state-machine/kv/auth/auth-rows.ts";
 import { decodeGate } from "../state-machine/kv/rows/keyspace-rows.ts";
 
 const GATE_KEY_START = gateKey("");
@@ -37,12 +42,15 @@ export function rowsDuring(
     return originals;
   }
   const copiedGates = tenantGatesIn(copies);
+  const [secrets, copiedSecrets] = [secretsIn(originals), secretsIn(copies)];
   return originals.map((row) => {
     const gate = isTenantGate(row) || isTenantRow(row) ? ahead.get(prefixOf(row)) : undefined;
     if (gate === undefined) {
       return row;
     }
-    const copy = copiedGates.get(prefixOf(row)) ?? NEVER_CLOSED;
+    // A tenant that was deleted and created again counts its attempts from the beginning.
+    const isSameTenant = secrets.get(prefixOf(row)) === copiedSecrets.get(prefixOf(row));
+    const copy = (isSameTenant ? copiedGates.get(prefixOf(row)) : undefined) ?? NEVER_CLOSED;
     const rewind = {
       revision: isTenantRow(row) ? span.from : Math.min(span.through, gate.historyFrom - 1),
       knownAttempt: () => attemptOfKeys(copy),
@@ -61,6 +69,11 @@ function attemptOfKeys({ state, attempt, closedAt, historyFrom }: Gate): number 
   // A copy is also open while its keys are from before the source's last closing. Its attempt then
   // counts that closing and perhaps the opening, and its history was set back to before them.
   return historyFrom > closedAt ? attempt : Math.max(0, attempt - 2);
+}
+
+function secretsIn(rows: readonly KeyValue[]): ReadonlyMap<string, number> {
+  const tenants = rows.filter(isTenantRow);
+  return new Map(tenants.map((row) => [prefixOf(row), secretOfTenantRow(row)]));
 }
 
 function isTenantGate({ key }: KeyValue): boolean {

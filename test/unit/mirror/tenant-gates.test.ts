@@ -3,7 +3,8 @@ import { rowsDuring, tenantGatesIn } from "../../../src/mirror/tenant-gates.ts";
 import type { KeyValue } from "../../../src/model/key-value.ts";
 import { type Gate, NEVER_CLOSED } from "../../../src/model/keyspaces.ts";
 import { RESTORE_PLAN } from "../../../src/model/restore-gate.ts";
-import { gateKey } from "../../../src/state-machine/kv/auth/auth-rows.ts";
+import { authWrites, gateKey } from "../../../src/state-machine/kv/auth/auth-rows.ts";
+import { AuthState } from "../../../src/state-machine/kv/auth/auth-state.ts";
 import { encodeGate } from "../../../src/state-machine/kv/rows/keyspace-rows.ts";
 
 const TENANT = "blue/";
@@ -19,8 +20,16 @@ const DURING_THIRD: Gate = {
   plan: RESTORE_PLAN,
 };
 
-function rowsOf(gate: Gate): readonly KeyValue[] {
-  return [{ key: gateKey(TENANT), value: encodeGate(gate) }];
+function rowsOf(gate: Gate, secret = 7): readonly KeyValue[] {
+  const { settings, users, roles } = AuthState.EMPTY;
+  const tenants = new Map([[TENANT, { prefix: TENANT, secret, since: 1 }]]);
+  const writes = [
+    ...authWrites(AuthState.EMPTY, new AuthState({ settings, users, roles, tenants })),
+  ];
+  return [
+    ...writes.filter((write) => write.op === "put"),
+    { key: gateKey(TENANT), value: encodeGate(gate) },
+  ];
 }
 
 /** Returns the copy's state after each step, in which it reads a gate and moves to a revision. */
@@ -47,5 +56,13 @@ describe("the copy of a tenant", () => {
     ["has ended", AFTER_THIRD],
   ])("is closed during a restore if the next one %s at the source", (_, later) => {
     expect(follow([AFTER_SECOND, 26], [later, 35])).toEqual(["open", "target"]);
+  });
+
+  it("is closed during the restore of a tenant that was created again under its name", () => {
+    const originals = rowsOf({ ...DURING_THIRD, attempt: 3 }, 8);
+
+    const rows = rowsDuring({ from: 25, through: 35 }, originals, rowsOf(AFTER_FIRST));
+
+    expect(tenantGatesIn(rows).get(TENANT)?.state).toBe("target");
   });
 });

@@ -112,6 +112,11 @@ export function isTenantRow({ key }: KeyValue): boolean {
   return key[1] === KIND_TENANT;
 }
 
+/** Returns the secret in a tenant's row. A tenant that is created again gets a new one. */
+export function secretOfTenantRow({ value }: KeyValue): number {
+  return decodeTenant("", value).secret;
+}
+
 /** Applies rows that were copied from another cluster. An empty value deletes its row. */
 export function withCopiedRows(
   before: AuthState,
