@@ -708,7 +708,13 @@ mutants:
           // Its own vote counts when it is durable.
                 raft.send({
         after: |-
-          raft.step({
+          step(raft, {
+      - file: src/raft/election.ts
+        before: |-
+          import type { LogIndex } from "./types.ts";
+        after: |-
+          import { step } from "./step.ts";
+          import type { LogIndex } from "./types.ts";
       - file: src/raft/raw-node.ts
         before: |-
           return this.#raft.role.name === "leader" && this.#durableTerm === this.#raft.term;
