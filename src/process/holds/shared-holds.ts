@@ -10,6 +10,11 @@ import { readAged, type SideFile, writeAged } from "./side-file.ts";
 
 /** Members that were down or are new learn the hold of a dead reader within this time. */
 const EXCHANGE_MS = 30_000;
+/**
+ * A new leader may compact after its first exchange, so a short pause of the one member that knows
+ * a hold must not hide it. Later exchanges ask once, because that member may be down for long.
+ */
+const FIRST_CONTACT_ATTEMPTS = 3;
 
 export type HoldPlace = Omit<SideFile, "name">;
 
@@ -39,6 +44,7 @@ export class SharedHolds implements HoldsPort, Disposable {
   readonly #store = this.#oneAtATime("stored", () => this.#write());
   /** Merges the holds of this member and of all others that respond. It never rejects. */
   readonly exchange: () => Promise<void> = this.#oneAtATime("exchanged", () => this.#askAll());
+  readonly #askedBefore = new Set<NodeId>();
   #exchangedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(place: HoldPlace, dependencies: SharedHoldsDependencies) {
@@ -101,8 +107,14 @@ export class SharedHolds implements HoldsPort, Disposable {
   async #askAll(): Promise<void> {
     const { peers, ask, clock } = this.#dependencies;
     const askOne = async (nodeId: NodeId): Promise<void> => {
+      const attempts = this.#askedBefore.has(nodeId) ? 1 : FIRST_CONTACT_ATTEMPTS;
+      this.#askedBefore.add(nodeId);
+      let holds: readonly SharedHold[] | null = null;
+      for (let attempt = 0; attempt < attempts && holds === null; attempt += 1) {
+        holds = await ask(nodeId, this.#table.all(), this.#closing.signal);
+      }
       // A slow disk must not delay the compaction that waits for this exchange.
-      void this.merge((await ask(nodeId, this.#table.all(), this.#closing.signal)) ?? []);
+      void this.merge(holds ?? []);
     };
     try {
       await Promise.all(peers().map(askOne));

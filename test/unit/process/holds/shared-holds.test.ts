@@ -16,6 +16,8 @@ async function createMembers() {
   const clock = new ManualClock();
   const policy = { maxLagSeconds: 3600, removedArchiverHost: "" };
   const warnings: string[] = [];
+  /** The next calls to these members time out, one for each entry. */
+  const timeouts: number[] = [];
   const stop = (nodeId: number): void => {
     running.get(nodeId)?.[Symbol.dispose]();
     running.delete(nodeId);
@@ -34,13 +36,19 @@ async function createMembers() {
         wallMs: () => YEAR_MS + aheadMs + clock.now(),
         logger: { warn: (message) => void warnings.push(message) },
         peers: () => [1, 2, 3].filter((peer) => peer !== nodeId),
-        ask: async (peer, sent) => (await running.get(peer)?.merge(sent)) ?? null,
+        ask: async (peer, sent) => {
+          if (timeouts[0] === peer) {
+            timeouts.shift();
+            return null;
+          }
+          return (await running.get(peer)?.merge(sent)) ?? null;
+        },
       },
     );
     running.set(nodeId, holds);
     return holds;
   };
-  return { folder, clock, policy, warnings, start, stop };
+  return { folder, clock, policy, warnings, timeouts, start, stop };
 }
 
 describe("the holds of a cluster's members", () => {
@@ -68,6 +76,22 @@ describe("the holds of a cluster's members", () => {
     expect(late.isCurrent).toBe(false);
     await late.exchange();
     expect([late.isCurrent, late.inForce()]).toMatchObject([true, [HOLD]]);
+  });
+
+  it("reach a new member although the only member that knows them pauses", async () => {
+    const { start, timeouts } = await createMembers();
+    const first = start(1);
+    await first.hold(HOLD);
+    await first.exchange();
+    const late = start(3);
+
+    timeouts.push(1, 1);
+    await late.exchange();
+    expect(late.inForce()).toMatchObject([HOLD]);
+
+    timeouts.push(1, 1);
+    await late.exchange();
+    expect(timeouts, "later exchanges ask only once").toEqual([1]);
   });
 
   it("stay released when a member returns with the old hold and a wrong clock", async () => {
