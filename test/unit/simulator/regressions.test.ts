@@ -8,7 +8,10 @@ interface Regression {
   readonly profile?: Profile;
 }
 
-/** Seeds that reproduce a bug when its fix is taken out. */
+/**
+ * Seeds that have found a bug. When the random draws change, a seed may no longer meet its bug, so
+ * each bug also needs a mutant or a test of its own.
+ */
 const REGRESSIONS: readonly Regression[] = [
   { name: "a removal takes force without a sync", seed: 59 },
   { name: "voters are rolled at once while nobody leads", seed: 34, profile: "operator" },

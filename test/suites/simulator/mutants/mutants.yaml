@@ -864,7 +864,9 @@ mutants:
     group: output
     rule: "a commit index alone is something to write"
     source: "README.md, row 9"
-    killedBy: sim
+    # Too few seeds meet it, so a change of the random draws lets it survive the simulator.
+    killedBy: integration
+    suites: [test/unit/core/output-processor.test.ts]
     edits:
       - file: src/core/raft-output.ts
         before: |-
@@ -1479,8 +1481,9 @@ mutants:
     group: operator
     rule: "a pod that can vote is not replaced while another one is away, though nobody leads"
     source: "found by the simulator, seeds 10874 and 11733"
-    killedBy: sim
-    profile: operator
+    # Too few seeds meet it, so a change of the random draws lets it survive the simulator.
+    killedBy: integration
+    suites: [test/unit/operator/reconcile/stalled-roll.test.ts]
     edits:
       - file: src/operator/plan/roll.ts
         before: |-
@@ -1682,8 +1685,9 @@ mutants:
     group: core
     rule: "what is written after a restoration is of a later term than what was there before"
     source: "found by the simulator, profile restored, seed 1471"
-    killedBy: sim
-    profile: restored
+    # Too few seeds meet it, so a change of the random draws lets it survive the simulator.
+    killedBy: integration
+    suites: [test/unit/raft/divergence.test.ts]
     edits:
       - file: src/raft/raft.ts
         before: |-
