@@ -42,7 +42,7 @@ async function put(client: TestClient, key: string, value: string): Promise<numb
 }
 
 describe("raftctl archive", () => {
-  it("restores the second before a mistake, with its leases and without a deleted user", async () => {
+  it("restores the second before a mistake, with its leases and without a deleted user (real time)", async () => {
     const [raftctl, cluster] = await Promise.all([RaftctlProcess.create(), startCluster()]);
     const endpoint = cluster.node(1).addresses.client;
     const client = connect(endpoint);
