@@ -178,9 +178,9 @@ export class MembershipView {
 
   /**
    * The number of voters that the operator should scale to next, which is normally `spec.replicas`.
-   * It differs while a member has to be moved to another pod ordinal after a recovery from quorum
-   * loss. For that, the cluster first grows by one member and then shrinks again. A cluster of the
-   * maximum size shrinks first. A cluster also has one more member while its volumes are replaced.
+   * It differs while a member has to be moved to another pod ordinal. For that, the cluster first
+   * grows by one member and then shrinks again. A cluster of the maximum size shrinks first. A
+   * cluster also has one more member while its volumes are replaced.
    */
   get target(): number {
     const { replicas } = this.spec;
@@ -194,11 +194,11 @@ export class MembershipView {
    * Whether a member has to be moved to another pod ordinal now. After a recovery from quorum loss,
    * old volumes that are kept occupy some ordinals, and the members move to a consecutive range
    * without such volumes. A move only begins while all voters are healthy. A change of the volumes
-   * ends in the same way, when the extra member gives way to the last replacement.
+   * ends in the same way, when the extra member gives way to the last replacement. So does scaling
+   * in during a replacement, which can leave an ordinal without a member below the others.
    */
   get #changesOrdinal(): boolean {
     return (
-      (this.abandoned !== undefined || this.volumeChange !== null) &&
       this.voters.length === this.spec.replicas &&
       this.voters.every(({ ordinal }) => ordinal >= 0) &&
       this.voters.some(({ ordinal }) => !this.wantedOrdinals.includes(ordinal)) &&

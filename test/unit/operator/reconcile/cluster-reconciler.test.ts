@@ -325,15 +325,19 @@ describe("a status that was wiped by hand", () => {
 });
 
 describe("retained volumes", () => {
-  it("are all asked: the workload is as large as the highest of them", async () => {
+  it("are all asked, even one beyond the requested pods", async () => {
     const world = new FakeWorld();
     world.addVolume(2, { clusterId: "old", nodeId: 7 });
 
     await settle(world);
 
-    expect(world.workload?.size).toBe(3);
-    expect(world.current().status).toMatchObject({ clusterID: "old", nextNodeID: "8" });
     expect(world.bootstraps).toEqual([]);
+    // The member that was found has then made way for one on the first pod, with the next id.
+    expect(world.current().status).toMatchObject({
+      clusterID: "old",
+      members: [{ ordinal: 0, nodeID: "8" }],
+    });
+    expect(world.workload?.size).toBe(1);
   });
 
   it("that appear after the reservation are asked before the first member is made", async () => {

@@ -124,6 +124,22 @@ describe("a requested replacement", () => {
     expect([world.voterIds, uids()]).toEqual([[1, 2], before]);
   });
 
+  it("leaves no pod without a member if the cluster is scaled in meanwhile", async () => {
+    const world = await start();
+    world.created = (ordinal) => world.starting.add(ordinal);
+    world.request(1);
+    await settle(world);
+    expect(world.voterIds).toEqual([2, 3]);
+
+    await scale(world, 2);
+    world.created = () => undefined;
+    world.starting.clear();
+    await settle(world);
+
+    expectReady(world, [0, 1]);
+    expect(world.workload?.size).toBe(2);
+  });
+
   it("is called off when the request is withdrawn", async () => {
     const world = await start();
     world.scrubsPass = false;
