@@ -158,7 +158,7 @@ describe("a member with 256 MiB and a definition", () => {
     expect(await run("text", 8 * 1024 - 1, "result")).toMatch(/^FAILED_PRECONDITION done/);
   });
 
-  it("never calls a command refused because its large result found no room", async () => {
+  it("never calls a command refused because its large result found no room (real time)", async () => {
     const { run } = await startSmallMember("--command-timeout-seconds=0");
 
     const outcomes = await Promise.all(Array.from({ length: 40 }, () => run("text", 4 * MIB - 2)));
