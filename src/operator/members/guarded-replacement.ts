@@ -12,7 +12,12 @@ import {
   type Replacement,
   replacementOf,
 } from "./replacement-cause.ts";
-import { obstacleToReplacing, riskToLastCopy, votersToScrub } from "./replacement-obstacles.ts";
+import {
+  obstacleToReplacing,
+  riskToLastCopy,
+  votersToScrub,
+  waitsForScaling,
+} from "./replacement-obstacles.ts";
 import { cancelRemoval, cleanUpAfterRemoval, moveLeadership, removeVoter } from "./scale-in.ts";
 
 /**
@@ -105,10 +110,12 @@ export function continueGuardedReplacement(
     // The replacement cannot go on now, so it is either paused or cancelled. It is only paused
     // while other members are unhealthy. If one of them reports a problem with its data, it is
     // cancelled, because the scrubs that have allowed it are outdated and must be repeated. It is
-    // also cancelled if another replacement could begin, which would otherwise have to wait for it.
+    // also cancelled if another replacement could begin, or if it waits for scaling, because both
+    // would otherwise have to wait for it.
     const mayPause =
       obstacle.reason === "MembersNotHealthy" &&
       riskToLastCopy(view, member.nodeID) === null &&
+      !waitsForScaling(view, member) &&
       startGuardedReplacement(view)?.kind !== "act";
     return mayPause ? { ...obstacle, phase: "Scrubbing" } : cancelRemoval(obstacle.message);
   }

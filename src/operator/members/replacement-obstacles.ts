@@ -123,12 +123,17 @@ function whyNotHealthy(view: MembershipView, { member, cause }: Replacement): Ob
   if (unhealthy.length > 0) {
     return delay(`all other voters are healthy; not healthy: ${namesOf(unhealthy)}`);
   }
-  // Scaling comes first, or scaling in would leave the working member's ordinal empty.
-  const shrinks = voters.length > spec.replicas && view.volumeChange === null;
-  const isScaling = voters.length < spec.replicas || (shrinks && !isSurplus(view, member));
-  return member.isHealthy && isScaling
+  return waitsForScaling(view, member)
     ? delay(`the cluster has the ${spec.replicas} members of spec.replicas`)
     : null;
+}
+
+/** Scaling comes first, or scaling in would leave a working member's ordinal empty. */
+export function waitsForScaling(view: MembershipView, member: ViewMember): boolean {
+  const { voters, spec } = view;
+  const shrinks = voters.length > spec.replicas && view.volumeChange === null;
+  const isScaling = voters.length < spec.replicas || (shrinks && !isSurplus(view, member));
+  return member.isHealthy && isScaling;
 }
 
 /** Returns why nothing can prove that the other voters have all of this member's data. */

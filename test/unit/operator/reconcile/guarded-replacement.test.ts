@@ -140,6 +140,20 @@ describe("a requested replacement", () => {
     expect(world.workload?.size).toBe(2);
   });
 
+  it("gives way to scaling that is asked for during its scrubs, and then goes on", async () => {
+    const world = await start();
+    world.scrubsEnd = false;
+    world.request(1);
+    await settle(world);
+    expect(world.current().status?.operation).toMatchObject({ type: "RemoveMember", nodeID: "1" });
+
+    world.scrubsEnd = true;
+    await scale(world, 5);
+
+    expectReady(world, [0, 1, 2, 3, 4]);
+    expect(world.voterIds).not.toContain(1);
+  });
+
   it("is called off when the request is withdrawn", async () => {
     const world = await start();
     world.scrubsPass = false;

@@ -34,6 +34,8 @@ export class ReplacementWorld extends FakeWorld {
   /** Called when a volume is created. */
   created: (ordinal: number) => void = () => undefined;
   scrubsPass = true;
+  /** While this is false, a scrub that begins keeps running. */
+  scrubsEnd = true;
 
   static async start(spec: Partial<RaftClusterSpec>): Promise<ReplacementWorld> {
     const world = new ReplacementWorld(makeSpec({ replicas: 3, ...spec }));
@@ -121,6 +123,9 @@ export class ReplacementWorld extends FakeWorld {
   }
 
   override startScrub(target: AdminTarget, id: string): Promise<void> {
+    if (!this.scrubsEnd) {
+      return super.startScrub(target, id);
+    }
     this.writes.push(`startScrub ${target.address}`);
     const counts = { bytesRead: 1, bytesExpected: 1, damagedValues: 0 };
     const times = { startedAtSeconds: 0, finishedAtSeconds: 1 };
