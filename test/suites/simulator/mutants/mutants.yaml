@@ -901,7 +901,9 @@ mutants:
     group: storage
     rule: "a configuration that is answered for survives a power failure: the member that left is not asked any more"
     source: "found by the simulator, seed 105"
-    killedBy: sim
+    # Too few seeds meet it, so a change of the random draws lets it survive the simulator.
+    killedBy: integration
+    suites: [test/unit/storage/memory/memory-storage.test.ts]
     edits:
       - file: src/storage/memory/memory-storage.ts
         before: |-
@@ -1347,8 +1349,9 @@ mutants:
     group: operator
     rule: "nothing is bootstrapped while a pod has not said what is on its volume"
     source: "a rule of this project"
-    killedBy: sim
-    profile: operator
+    # Too few seeds meet it, so a change of the random draws lets it survive the simulator.
+    killedBy: integration
+    suites: [test/unit/operator/reconcile/plan.test.ts]
     edits:
       - file: src/operator/members/identity.ts
         before: |-
@@ -1698,8 +1701,9 @@ mutants:
     group: core
     rule: "a member does not vouch for entries of a later term than all that it has compacted"
     source: "found by the simulator, profile restored, seed 1997"
-    killedBy: sim
-    profile: restored
+    # Too few seeds meet it, so a change of the random draws lets it survive the simulator.
+    killedBy: integration
+    suites: [test/unit/raft/divergence.test.ts]
     edits:
       - file: src/raft/divergence.ts
         before: |-
