@@ -284,8 +284,9 @@ mutants:
     group: mirror
     rule: "the request of an older raftctl is carried out without a confirmation"
     source: "Promotion"
-    killedBy: sim
-    profile: mirror
+    # The random runs repeat a request that has failed, so only a scene notices this.
+    killedBy: integration
+    suites: [test/simulation/mirror/promotions.test.ts]
     edits:
       - file: src/mirror/promotion.ts
         before: |-
