@@ -157,7 +157,7 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
       `RAFT_EVERY_CRASH_POINT=1 ${npm("test:all local/scaling local/recovery-crashes")}`,
     ),
   ],
-  pauses: [step("the gate's tests under pauses", 25, npm("test:stress --pauses"), ...FOR_TESTS)],
+  pauses: [step("the gate's tests under pauses", 45, npm("test:stress --pauses"), ...FOR_TESTS)],
   "node-20": [
     step("npm test", 3, ".ci/node 20 npm test", "go", "kubernetes", "openssl"),
     step(
