@@ -287,6 +287,9 @@ export class ServingWatch {
       this.#appliedAtProgress = applied;
       this.#isHeard = false;
     }
+    // With nothing left to apply, the sign would otherwise be saved for a later entry, which may
+    // arrive long after the leader has stopped hearing this member.
+    this.#isHeard &&= applied < Math.max(this.#heardCommit, index);
   }
 
   #judge(): void {
