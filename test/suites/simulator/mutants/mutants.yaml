@@ -864,7 +864,7 @@ mutants:
     group: output
     rule: "a commit index alone is something to write"
     source: "README.md, row 9"
-    # Too few seeds meet it, so a change of the random draws lets it survive the simulator.
+    # None of the first 1,000 seeds of the simulator kills it.
     killedBy: integration
     suites: [test/unit/core/output-processor.test.ts]
     edits:
@@ -901,7 +901,7 @@ mutants:
     group: storage
     rule: "a configuration that is answered for survives a power failure: the member that left is not asked any more"
     source: "found by the simulator, seed 105"
-    # Too few seeds meet it, so a change of the random draws lets it survive the simulator.
+    # None of the first 1,000 seeds of the simulator kills it.
     killedBy: integration
     suites: [test/unit/storage/memory/memory-storage.test.ts]
     edits:
@@ -1349,7 +1349,7 @@ mutants:
     group: operator
     rule: "nothing is bootstrapped while a pod has not said what is on its volume"
     source: "a rule of this project"
-    # Too few seeds meet it, so a change of the random draws lets it survive the simulator.
+    # None of the first 1,000 seeds of the simulator kills it.
     killedBy: integration
     suites: [test/unit/operator/reconcile/plan.test.ts]
     edits:
@@ -1484,7 +1484,7 @@ mutants:
     group: operator
     rule: "a pod that can vote is not replaced while another one is away, though nobody leads"
     source: "found by the simulator, seeds 10874 and 11733"
-    # Too few seeds meet it, so a change of the random draws lets it survive the simulator.
+    # None of the first 1,000 seeds of the simulator kills it.
     killedBy: integration
     suites: [test/unit/operator/reconcile/stalled-roll.test.ts]
     edits:
@@ -1688,7 +1688,7 @@ mutants:
     group: core
     rule: "what is written after a restoration is of a later term than what was there before"
     source: "found by the simulator, profile restored, seed 1471"
-    # Too few seeds meet it, so a change of the random draws lets it survive the simulator.
+    # None of the first 1,000 seeds of the simulator kills it.
     killedBy: integration
     suites: [test/unit/raft/divergence.test.ts]
     edits:
@@ -1701,7 +1701,7 @@ mutants:
     group: core
     rule: "a member does not vouch for entries of a later term than all that it has compacted"
     source: "found by the simulator, profile restored, seed 1997"
-    # Too few seeds meet it, so a change of the random draws lets it survive the simulator.
+    # None of the first 1,000 seeds of the simulator kills it.
     killedBy: integration
     suites: [test/unit/raft/divergence.test.ts]
     edits:
