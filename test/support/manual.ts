@@ -159,6 +159,17 @@ export function readCommands(page: string, runner: Runner): readonly Block[] {
   return readBlocks(page).filter((block) => block.language === "sh" && runnerOf(block) === runner);
 }
 
+/** @throws Error unless exactly one block has this text, so that a new block cannot take its place. */
+export function onlyBlockWith(blocks: readonly Block[], part: string): Block {
+  const found = blocks.filter(({ text }) => text.includes(part));
+  const [block, other] = found;
+  if (block === undefined || other !== undefined) {
+    const pages = [...new Set(blocks.map(({ page }) => page))].join(", ");
+    throw new Error(`${found.length} blocks of ${pages} contain "${part}": it must be exactly one`);
+  }
+  return block;
+}
+
 /** Numbers differ each time: ports, ids, times. So do the widths of columns. */
 function masked(line: string): string {
   return line.trim().replaceAll(/\d+/g, "0").replaceAll(/\s+/g, " ");

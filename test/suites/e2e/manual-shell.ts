@@ -2,11 +2,11 @@ import { mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { quoteWord } from "../../../src/cli/raftctl/shell/invocation.ts";
 import { readVersion } from "../../../src/process/version.ts";
-import { readCommands } from "../../support/manual.ts";
-import { mustRun } from "./command.ts";
-import { check, type ScenarioContext } from "./scenario.ts";
-import { runInShell } from "./shell.ts";
+import { onlyBlockWith, readCommands } from "../../support/manual.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
+import { mustRun } from "./command.ts";
+import type { ScenarioContext } from "./scenario.ts";
+import { runInShell } from "./shell.ts";
 
 /** The image that the README, the manual, the chart and the manifest name. */
 const IMAGE = `docker.io/library/raftcluster:${readVersion()}`;
@@ -86,8 +86,7 @@ export function runManual(
 
 /** Returns a script that runs a page's interactive block in a terminal, and types the answers. */
 export function answering(page: string, part: string, answers: readonly string[]): string {
-  const block = readCommands(page, "nobody").find(({ text }) => text.includes(part));
-  check(block !== undefined, `${page} has no block with ${part}`);
+  const block = onlyBlockWith(readCommands(page, "nobody"), part);
   const commands = quoteWord(`set -e\n${block.text}`);
   return `printf '%s\\n' ${answers.join(" ")} | script --quiet --return --command ${commands} /dev/null`;
 }

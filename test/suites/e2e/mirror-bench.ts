@@ -1,7 +1,7 @@
 import { CLIENT_PORT, HTTP_PORT, MIRROR_LABEL, podName } from "../../../src/operator/crd/names.ts";
 import type { RaftMirror, RaftMirrorStatus } from "../../../src/operator/mirrors/raft-mirror.ts";
 import { textAt } from "../../../src/utils/json.ts";
-import { readCommands } from "../../support/manual.ts";
+import { onlyBlockWith, readCommands } from "../../support/manual.ts";
 import { SecretClient, type SecretTexts } from "../../support/secret-client.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { waitReady } from "./clients.ts";
@@ -18,9 +18,7 @@ export const WITH_USERS = {
 
 /** Returns the block of a page that contains the text. No terminal could answer its questions. */
 export function blockWith(page: string, text: string): string {
-  const [block, other] = readCommands(page, "nobody").filter((one) => one.text.includes(text));
-  check(block !== undefined, `${page} has no commands with ${text}`);
-  check(other === undefined, `${page} has several blocks with ${text}`);
+  const block = onlyBlockWith(readCommands(page, "nobody"), text);
   return block.text.replaceAll(/^kubectl raft (?:promote|reopen) (?!.*--dry-run).*/gm, "$& --yes");
 }
 

@@ -1,4 +1,4 @@
-import { readCommands } from "../../../support/manual.ts";
+import { onlyBlockWith, readCommands } from "../../../support/manual.ts";
 import { createBackup } from "../backups.ts";
 import { type ClusterRef, expectValue, put, raftCluster, waitReady } from "../clients.ts";
 import { type KubernetesObject, waitFor } from "../kubernetes.ts";
@@ -175,9 +175,7 @@ async function objectsOf({ kubernetes }: ScenarioContext, cluster: ClusterRef): 
 function blockText(name: keyof typeof BLOCKS): string {
   const blocks = readCommands(INSTALL_PAGE, "kubernetes");
   check(blocks.length === Object.keys(BLOCKS).length, `BLOCKS must list all of ${INSTALL_PAGE}`);
-  const block = blocks.find(({ text }) => text.includes(BLOCKS[name]));
-  check(block !== undefined, `${INSTALL_PAGE} has no block with ${BLOCKS[name]}`);
-  return block.text;
+  return onlyBlockWith(blocks, BLOCKS[name]).text;
 }
 
 /** Creates a cluster, a tenant and a backup, so that the uninstall has many kinds to remove. */

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { ABANDONED_KEY, podOrdinal, tokenSecretName } from "../../../../src/operator/crd/names.ts";
-import { readBlocks } from "../../../support/manual.ts";
+import { onlyBlockWith, readBlocks } from "../../../support/manual.ts";
 import {
   type ClusterRef,
   expectValue,
@@ -9,12 +9,12 @@ import {
   raftCluster,
   waitReady,
 } from "../clients.ts";
-import { sharedStorage } from "../placement.ts";
 import { conditionOf, isReady, waitFor } from "../kubernetes.ts";
 import { moveOperatorOff } from "../machines.ts";
 import { PAGES } from "../manual-pages.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
 import { podsOf } from "../membership-watch.ts";
+import { sharedStorage } from "../placement.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 
 const [PAGE] = PAGES.losses;
@@ -123,9 +123,8 @@ async function followRecovery(context: ScenarioContext, folder: string): Promise
 
 /** The commands of the page's block that contains this text. */
 function blockWith(text: string): string {
-  const block = readBlocks(PAGE).find((one) => one.language === "sh" && one.text.includes(text));
-  check(block !== undefined, `${PAGE} has no commands with ${text}`);
-  return block.text;
+  const commands = readBlocks(PAGE).filter(({ language }) => language === "sh");
+  return onlyBlockWith(commands, text).text;
 }
 
 async function waitSpread(context: ScenarioContext, cluster: ClusterRef): Promise<void> {
