@@ -13,3 +13,17 @@ export async function moveOperatorOff(
     await kubernetes.kubectl(["uncordon", ...machines]);
   }
 }
+
+/** While the part runs, no machine accepts another pod. */
+export async function withoutMachines(
+  { kubernetes }: ScenarioContext,
+  part: () => Promise<void>,
+): Promise<void> {
+  const names = (await kubernetes.list("nodes", {})).map(({ metadata }) => metadata.name);
+  await kubernetes.kubectl(["cordon", ...names]);
+  try {
+    await part();
+  } finally {
+    await kubernetes.kubectl(["uncordon", ...names]);
+  }
+}

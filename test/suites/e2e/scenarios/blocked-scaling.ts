@@ -1,6 +1,7 @@
 import { podName, selectorText } from "../../../../src/operator/crd/names.ts";
-import { raftCluster, patchSpec, scale, waitReady, type ClusterRef } from "../clients.ts";
+import { type ClusterRef, patchSpec, raftCluster, scale, waitReady } from "../clients.ts";
 import { conditionOf, waitFor } from "../kubernetes.ts";
+import { withoutMachines } from "../machines.ts";
 import { checkConfigurations, podsOf } from "../membership-watch.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { Writer } from "../writer.ts";
@@ -202,18 +203,4 @@ async function timeOut(context: ScenarioContext, cluster: ClusterRef): Promise<v
   // A changed spec ends the pause after a timeout.
   await scale(context, cluster, 3);
   await waitReady(context, cluster);
-}
-
-/** While the part runs, no machine accepts another pod. */
-async function withoutMachines(
-  { kubernetes }: ScenarioContext,
-  part: () => Promise<void>,
-): Promise<void> {
-  const names = (await kubernetes.list("nodes", {})).map(({ metadata }) => metadata.name);
-  await kubernetes.kubectl(["cordon", ...names]);
-  try {
-    await part();
-  } finally {
-    await kubernetes.kubectl(["uncordon", ...names]);
-  }
 }

@@ -1,12 +1,13 @@
 import type { RaftCluster } from "../../../../src/operator/crd/api-types.ts";
 import { podName, selectorText } from "../../../../src/operator/crd/names.ts";
+import { REPLACE_MEMBER } from "../../../../src/operator/crd/replace-request.ts";
 import { DATA_PATH } from "../../../../src/operator/kubernetes-host/manifests/pod-template.ts";
 import { type ClusterRef, patchSpec, untilCluster, waitReady } from "../clients.ts";
-import { zonalCluster, checkSpread } from "../placement.ts";
 import { conditionOf, waitFor } from "../kubernetes.ts";
-import { moveOperatorOff } from "../machines.ts";
+import { moveOperatorOff, withoutMachines } from "../machines.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
 import { checkConfigurations, checkUntouched, podsOf } from "../membership-watch.ts";
+import { checkSpread, zonalCluster } from "../placement.ts";
 import { rollAllPods } from "../roll.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { Writer } from "../writer.ts";
@@ -86,6 +87,33 @@ export const OTHER_REPLACEMENTS: readonly Scenario[] = [
     } finally {
       await kubernetes.kubectl(["delete", "storageclass", metadata.name]);
     }
+  }),
+
+  underWrites("that is interrupted by scaling in", "shrink", async (context, cluster) => {
+    const { kubernetes, step } = context;
+    const { namespace, name } = cluster;
+    const ordinalsOf = ({ status }: RaftCluster): string =>
+      (status?.members ?? [])
+        .map(({ ordinal }) => ordinal)
+        .toSorted((one, other) => one - other)
+        .join();
+    await step("scaled to two while the first pod cannot be replaced", () =>
+      withoutMachines(context, async () => {
+        const { status } = await waitReady(context, cluster);
+        const first = status?.members?.find(({ ordinal }) => ordinal === 0);
+        const request = `${REPLACE_MEMBER}=${status?.clusterID}/${first?.nodeID}`;
+        await kubernetes.kubectl(["annotate", "raftcluster", name, request, "-n", namespace]);
+        await untilCluster(context, cluster, "the removal", (seen) => ordinalsOf(seen) === "1,2");
+        await patchSpec(context, cluster, { replicas: 2 });
+      }),
+    );
+    await step("the members move to the first two pods, and no other pod remains", async () => {
+      await untilCluster(context, cluster, "the move", (seen) => ordinalsOf(seen) === "0,1");
+      await waitReady(context, cluster, PATIENCE_MS);
+      await waitFor("exactly two pods", PATIENCE_MS, async () => {
+        return (await podsOf(context, cluster)).length === 2 ? true : null;
+      });
+    });
   }),
 
   underWrites("on a dead machine", "machine", async (context, cluster) => {
