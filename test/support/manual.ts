@@ -159,7 +159,7 @@ export function readCommands(page: string, runner: Runner): readonly Block[] {
   return readBlocks(page).filter((block) => block.language === "sh" && runnerOf(block) === runner);
 }
 
-/** @throws Error unless exactly one block has this text, so that a new block cannot take its place. */
+/** @throws Error unless exactly one block has this text, so that no other can take its place. */
 export function onlyBlockWith(blocks: readonly Block[], part: string): Block {
   const found = blocks.filter(({ text }) => text.includes(part));
   const [block, other] = found;
