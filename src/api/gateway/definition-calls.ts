@@ -8,6 +8,7 @@ import { CLIENT } from "../../gen/methods.ts";
 import type { HttpExchange, LocalCalls } from "../../grpc/http/http-exchange.ts";
 import type { LocalCall } from "../../grpc/local-call.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { objectionToSize } from "../../state-machine/rows/json-scan.ts";
 import { callWithJson } from "../../utils/call-json.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { withoutByteOrderMark } from "../../utils/json-text.ts";
@@ -87,7 +88,7 @@ function checkRequest({ exchange, refusal }: DefinitionRequest, { access }: Depe
   }
 }
 
-/** @throws RpcError INVALID_ARGUMENT. */
+/** @throws RpcError INVALID_ARGUMENT or RESOURCE_EXHAUSTED. */
 function encodeCall({ exchange, route, name }: DefinitionRequest, body: Uint8Array): Uint8Array {
   const invalid = (sentence: string, cause: unknown): RpcError =>
     new RpcError(RPC_CODE.INVALID_ARGUMENT, `${sentence}: ${errorText(cause)}`, { cause });
@@ -100,15 +101,20 @@ function encodeCall({ exchange, route, name }: DefinitionRequest, body: Uint8Arr
   const input = withoutByteOrderMark(body);
   const text = Buffer.from(input.buffer, input.byteOffset, input.length).toString();
   const hasInput = /\S/.test(text);
+  // The header's specification puts the key in quotes, but most clients leave them out.
+  const idempotencyKey = exchange.header("idempotency-key")?.replace(/^"(.*)"$/, "$1");
+  const fields = route === "commands" ? { command: decoded, idempotencyKey } : { query: decoded };
+  const call = callWithJson(fields, hasInput ? input : null);
+  const tooLarge = objectionToSize(call);
+  if (tooLarge !== null) {
+    throw new RpcError(RPC_CODE.RESOURCE_EXHAUSTED, tooLarge.sentence);
+  }
   try {
     JSON.parse(hasInput ? text : "null");
   } catch (error) {
     throw invalid("the body must be JSON, or empty", error);
   }
-  // The header's specification puts the key in quotes, but most clients leave them out.
-  const idempotencyKey = exchange.header("idempotency-key")?.replace(/^"(.*)"$/, "$1");
-  const fields = route === "commands" ? { command: decoded, idempotencyKey } : { query: decoded };
-  return callWithJson(fields, hasInput ? input : null);
+  return call;
 }
 
 /** A failure before the first result is an ordinary response, and a later one is an event. */

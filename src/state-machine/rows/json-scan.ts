@@ -35,6 +35,23 @@ export function weightOf(key: Uint8Array, json: Uint8Array | null): number {
   return ROW_WEIGHT + key.length + ofValue;
 }
 
+/**
+ * Returns why a call has too many values, or null. Ask before parsing it: nested arrays take 28
+ * times the memory of their text, so one request could fill the heap of a small member.
+ */
+export function objectionToSize(json: Uint8Array): Objection | null {
+  // Each value after the first takes at least one byte.
+  return json.length < INPUT_VALUES_MAX ? null : objectionToCount(scan(json).values);
+}
+
+function objectionToCount(values: number): Objection | null {
+  if (values <= INPUT_VALUES_MAX) {
+    return null;
+  }
+  const sentence = `a call may have at most ${INPUT_VALUES_MAX} JSON values, found ${values}: divide it into several`;
+  return { about: "size", sentence };
+}
+
 /** Returns why valid JSON would not reach the application as it was sent, or is too large. */
 export function objectionToInput(json: Uint8Array): Objection | null {
   const isMarked = json[9] === OPEN_LIST || json[11] === OPEN_LIST;
@@ -44,9 +61,9 @@ export function objectionToInput(json: Uint8Array): Objection | null {
     return { about: "input", sentence: String(JSON.parse(marked)) };
   }
   const { values, inexact } = scan(json);
-  if (values > INPUT_VALUES_MAX) {
-    const sentence = `a call may have at most ${INPUT_VALUES_MAX} JSON values, found ${values}: divide it into several`;
-    return { about: "size", sentence };
+  const tooLarge = objectionToCount(values);
+  if (tooLarge !== null) {
+    return tooLarge;
   }
   if (inexact !== null) {
     const sentence = `the integer ${inexact.slice(0, DIGITS_SHOWN)} would become ${Number(inexact)} in JavaScript: send it as a string`;

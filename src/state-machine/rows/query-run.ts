@@ -9,7 +9,7 @@ import { CallReport, type ReportDependencies } from "./call-reports.ts";
 import { type CallChecks, type CheckMode, CHECKS } from "./checks.ts";
 import { DraftRows } from "./draft-rows.ts";
 import { indexReader } from "./index-reader.ts";
-import { objectionToInput } from "./json-scan.ts";
+import { objectionToInput, objectionToSize } from "./json-scan.ts";
 import { decodeJson } from "./json.ts";
 import type { QueryMemory } from "./query-memory.ts";
 import type { ReadRanges } from "./read-ranges.ts";
@@ -78,8 +78,10 @@ export class QueryRun implements Disposable {
 
   /** Parses the request, and returns the function that runs the query for at most `limitMs`. */
   prepare(): (limitMs: number) => void {
-    const { request } = this.#call;
-    const decoded = request.length === 0 ? { value: null } : decodeJson(request);
+    const { request, mode } = this.#call;
+    const tooLarge = mode === "refuse" ? objectionToSize(request) : null;
+    const isParsed = request.length > 0 && tooLarge === null;
+    const decoded = isParsed ? decodeJson(request) : { value: null };
     this.name = callName("query", decoded?.value);
     return (limitMs) => {
       this.#endMs = limitMs === 0 ? Infinity : performance.now() + limitMs;
@@ -87,6 +89,9 @@ export class QueryRun implements Disposable {
       this.#report = report;
       let outcome: QueryRun["outcome"];
       try {
+        if (tooLarge !== null) {
+          this.#checks.raise(tooLarge);
+        }
         outcome = { result: this.#answer(decoded, report.log) };
       } catch (error) {
         outcome = { error };

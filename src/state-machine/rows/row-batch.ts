@@ -167,7 +167,7 @@ export class RowBatch implements Disposable {
     if (stamp !== undefined) {
       this.#takeStamp(stamp, index);
     }
-    const entry = decodeRowEntry(data);
+    const entry = decodeRowEntry(data, this.#mode);
     const caller = stamp?.caller ?? null;
     // Older releases do not know the entries of format version 18, and refuse them as invalid.
     const books = entry.kind === "timer" || this.#mode !== "off" ? this.#books : null;
@@ -186,6 +186,8 @@ export class RowBatch implements Disposable {
           : this.#resolve(entry, { index, term }, books);
       case "indexStep":
         return books === null ? INVALID : this.#changeIndexes(() => this.#indexes.step());
+      case "tooLarge":
+        return { kind: "rejected", ...entry.refusal };
       case "invalid":
         return INVALID;
       default:

@@ -1,7 +1,10 @@
 import { Buffer } from "node:buffer";
 import { asBuffer } from "../bytes.ts";
 import { valueAt } from "../../utils/json.ts";
+import type { ProposalRefusal } from "../types.ts";
+import { type CheckMode, refusalFor } from "./checks.ts";
 import type { IndexSpec } from "./index-spec.ts";
+import { objectionToSize } from "./json-scan.ts";
 import { decodeJson } from "./json.ts";
 import { encodeVersion } from "./row-layout.ts";
 
@@ -20,6 +23,7 @@ export type RowEntry =
   | { readonly kind: "retry" | "discard"; readonly name: string }
   /** Continues to build and to delete indexes. */
   | { readonly kind: "indexStep" }
+  | { readonly kind: "tooLarge"; readonly refusal: ProposalRefusal }
   | { readonly kind: "invalid" };
 
 /** What comes into force with a version, besides its code. */
@@ -51,8 +55,13 @@ export function encodeResolution(kind: "retry" | "discard", name: string): Buffe
   return Buffer.from(`\0${kind} ${name}`);
 }
 
-export function decodeRowEntry(data: Uint8Array): RowEntry {
+/** In the mode `refuse`, a command with too many values is not parsed. */
+export function decodeRowEntry(data: Uint8Array, mode: CheckMode = "off"): RowEntry {
   if (data[0] !== 0) {
+    const objection = mode === "refuse" ? objectionToSize(data) : null;
+    if (objection !== null) {
+      return { kind: "tooLarge", refusal: refusalFor(objection) };
+    }
     const decoded = decodeJson(data);
     return decoded === null ? { kind: "invalid" } : { kind: "command", command: decoded.value };
   }

@@ -28,7 +28,7 @@ import type {
 } from "../types.ts";
 import { assert } from "../../utils/assert.ts";
 import { callNamesOf, type ReportDependencies } from "./call-reports.ts";
-import { COMMAND_BYTES_DEFAULT, COMMAND_BYTES_MAX } from "./checks.ts";
+import { type CheckMode, COMMAND_BYTES_DEFAULT, COMMAND_BYTES_MAX } from "./checks.ts";
 import { type MissingParts, missingParts } from "./command-context.ts";
 import { listFailedTimers } from "./failed-timers.ts";
 import { type Catalog, checkIndexes, inForce, readCatalog, reportOf } from "./index-catalog.ts";
@@ -180,8 +180,15 @@ class RowStateMachine implements StateMachine {
     };
   }
 
+  get #mode(): CheckMode {
+    return this.#ledger?.checks ?? "off";
+  }
+
   checkProposal(data: Uint8Array): ProposalRefusal | null {
-    const entry = decodeRowEntry(data);
+    const entry = decodeRowEntry(data, this.#mode);
+    if (entry.kind === "tooLarge") {
+      return entry.refusal;
+    }
     // Anybody may ask for a timer or a step of a build, because only what is due can happen. The
     // right to resolve a failed timer is checked when the entry is applied.
     const isOfChecks = ["indexStep", "retry", "discard"].includes(entry.kind);
@@ -189,12 +196,12 @@ class RowStateMachine implements StateMachine {
       entry.kind === "command" ||
       (entry.kind === "switch" && this.#offered?.equals(data) === true) ||
       (entry.kind === "timer" && this.#ledger !== null) ||
-      (isOfChecks && (this.#ledger?.checks ?? "off") !== "off");
+      (isOfChecks && this.#mode !== "off");
     return isAllowed ? null : NOT_JSON;
   }
 
   freesSpace(data: Uint8Array): boolean {
-    const entry = decodeRowEntry(data);
+    const entry = decodeRowEntry(data, this.#mode);
     const frees = (command: unknown): boolean =>
       withoutStrayPromises(() => this.#rules.freesSpace?.(command) === true, this.#logger);
     if (entry.kind === "timer") {
@@ -406,7 +413,7 @@ class RowStateMachine implements StateMachine {
     pending: readonly PendingQuery[],
     limits: QueryLimits,
   ): readonly (() => QueryAnswer)[] {
-    const mode = this.#ledger?.checks ?? "off";
+    const mode = this.#mode;
     const opened: (readonly [Follower, ReadRanges] | null)[] = [];
     const runs: QueryRun[] = [];
     return this.#read((view) => {

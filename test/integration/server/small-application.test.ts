@@ -121,20 +121,25 @@ describe("a member with 256 MiB and a definition", () => {
   });
 
   it("survives each input within the size of a request", async () => {
-    const { run } = await startSmallMember("--command-timeout-seconds=0");
+    const { run, ask, node } = await startSmallMember("--command-timeout-seconds=0");
     const nested = (levels: number): unknown => (levels === 0 ? 0 : [nested(levels - 1)]);
     const wide = Object.fromEntries(Array.from({ length: 130_000 }, (_, at) => [`k${at}`, 0]));
 
     for (const [at, input] of [Array.from({ length: 500_000 }, () => ({})), wide].entries()) {
       expect(await run("ignore", input, `key ${at}`)).toMatch(refused("JSON values"));
     }
-    expect(
-      await run(
-        "ignore",
-        Array.from({ length: 7500 }, () => nested(98)),
-        "deep",
-      ),
-    ).toMatch(refused("JSON"));
+    // Parsing this would take half of the member's heap.
+    const deep = Array.from({ length: 7500 }, () => nested(98));
+    expect(await run("ignore", deep, "deep")).toMatch(refused("JSON values"));
+    expect(await ask("text", deep)).toMatch(refused("JSON values"));
+    for (const path of ["commands/ignore", "queries/text", "watch/text"]) {
+      const url = `http://${node.addresses.client}/${path}`;
+      const response = await fetch(url, { method: "POST", body: JSON.stringify(deep) });
+      expect([response.status, await response.json()]).toMatchObject([
+        429,
+        { error: "limit", outcome: "notDone", message: expect.stringContaining("JSON values") },
+      ]);
+    }
     expect(await run("ignore", nested(100))).toContain("at most 100 levels");
     expect(
       await run(

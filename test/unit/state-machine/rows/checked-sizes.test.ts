@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Context, ReadContext } from "../../../../src/state-machine/definition/types.ts";
 import { readLedger } from "../../../../src/state-machine/rows/ledger.ts";
 import { encodeSwitch } from "../../../../src/state-machine/rows/row-entry.ts";
@@ -49,6 +49,37 @@ describe("the limits of a command", () => {
         Array.from({ length: 99_998 }, () => ({})),
       ),
     ).toMatch(/^RESOURCE_EXHAUSTED: .* at most 100000 JSON values, found 100001/);
+  });
+
+  it("refuse a call with too many values without parsing it, which could fill the heap", async () => {
+    const driver = await driverIn("refuse", { commands, queries: { count: () => 0 } });
+    const input = Array.from({ length: 50_000 }, () => [[]]);
+    const command = Buffer.from(JSON.stringify({ command: "count", input }));
+    const parse = vi.spyOn(JSON, "parse");
+    onTestFinished(() => parse.mockRestore());
+    const message =
+      "a call may have at most 100000 JSON values, found 100003: divide it into several; nothing was written";
+
+    expect(driver.machine.checkProposal?.(command)).toEqual({
+      code: "RESOURCE_EXHAUSTED",
+      message,
+    });
+    expect(driver.machine.freesSpace?.(command)).toBe(false);
+    expect(await driver.applyBytes([command])).toEqual([`RESOURCE_EXHAUSTED: ${message}`]);
+    await expect(driver.query({ query: "count", input })).rejects.toThrow(message);
+
+    expect(parse.mock.calls.filter(([text]) => text.length > 100_000)).toHaveLength(0);
+  });
+
+  it.each(["off", "warn"] as const)("allow any number of values in the mode %s", async (mode) => {
+    const count = (values: readonly unknown[]) => values.length;
+    const driver = await driverIn(mode, { commands, queries: { count } });
+    const input = Array.from({ length: 100_000 }, () => 0);
+    const command = Buffer.from(JSON.stringify({ command: "count", input }));
+
+    expect(driver.machine.checkProposal?.(command)).toBeNull();
+    expect(await driver.applyBytes([command])).toEqual([100_000]);
+    expect(await driver.query({ query: "count", input })).toBe(100_000);
   });
 
   it("are only logged in an upgraded cluster, until it raises its version", async () => {
