@@ -35,10 +35,11 @@ import type {
   StorageMetrics,
 } from "./rocksdb-options.ts";
 import { ReaderWatch } from "./readers/reader-watch.ts";
-import { isReclaimWorthIt, RECLAIM_PAUSE_MS } from "./space/reclaim-rule.ts";
+import { hasRoomToFlush, isReclaimWorthIt, RECLAIM_PAUSE_MS } from "./space/reclaim-rule.ts";
 import { recordOperations } from "./rocksdb/rocksdb-records.ts";
 import { generationRanges } from "./startup/rocksdb-recovery.ts";
 import { FrozenState, RocksDbStateView } from "./state/rocksdb-state-view.ts";
+import { TombstoneCovers } from "./state/tombstone-covers.ts";
 import { createClosedError, createIdentityConflict } from "./storage-errors.ts";
 import type { SpaceWatch } from "./space/space-watch.ts";
 import type { StoreChecks } from "./store-checks.ts";
@@ -112,6 +113,7 @@ export class RocksDbStorage implements Storage {
   readonly #spaceWatch: SpaceWatch;
   readonly #values: LargeValues;
   readonly #readerWatch: ReaderWatch;
+  readonly #covers: TombstoneCovers;
   readonly #latch = new WriteLatch();
   #state: StoreState;
   #generationHighest: number;
@@ -159,6 +161,7 @@ export class RocksDbStorage implements Storage {
       postponed: () => open.values.permits.pinnedSpace(),
       logger: this.#logger,
     });
+    this.#covers = new TombstoneCovers(open);
     this.#generationHighest = open.state.log.generation;
     this.checks = new RocksDbChecks(options, {
       ...this.#log,
@@ -408,6 +411,7 @@ export class RocksDbStorage implements Storage {
       if (operations.stateWrites.some(({ op }) => op === "delete")) {
         this.#hasDeleted = true;
         this.#values.collectSoon();
+        this.#covers.applied(operations.stateWrites);
       }
     } finally {
       this.#latch.leave("apply");
@@ -500,6 +504,9 @@ export class RocksDbStorage implements Storage {
     this.#values.readers.applied(this.#state.applied.index);
     if (this.#values.files.sizes.size > 0) {
       await this.#collectValues();
+    }
+    if (this.#coverTombstones()) {
+      await this.#flush(["state"]);
     }
     const { space } = this.#spaceWatch;
     const now = performance.now();
@@ -653,6 +660,20 @@ export class RocksDbStorage implements Storage {
       allWritten(() => this.#measured("persist", operations, { sync }), appended.durable),
     );
     this.#spaceWatch.wrote(appended.bytes, 1);
+  }
+
+  /** Returns true if the rows should now be flushed, and the volume has room for the padding. */
+  #coverTombstones(): boolean {
+    if (!this.#writer.isIdle || this.#closing !== null || this.#latch.failure !== null) {
+      return false;
+    }
+    let needsFlush = false;
+    this.#latch.run(() => {
+      needsFlush = this.#covers.step(this.#state.log.generation);
+      return null;
+    });
+    const paddingBytes = this.#retainedLogs.flushBytes("state");
+    return needsFlush && hasRoomToFlush(this.#spaceWatch.space, paddingBytes);
   }
 
   /** Frees the space of large values that are no longer needed, a little with each call. */

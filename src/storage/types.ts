@@ -277,7 +277,7 @@ export interface Storage extends RaftStorage {
    * only after many other writes. The node's run loop calls it all the time, and it does nothing if
    * there is nothing to free. `isAsked` marks an explicit request to free space. It is then also
    * freed on a volume that is not nearly full, but at a limited rate, and not if the whole store is
-   * small.
+   * small. On any volume, it also makes many deleted rows cheap to skip.
    */
   reclaim?(options?: { readonly isAsked: boolean }): Promise<void>;
   /** The current size of the log, without reading it. */

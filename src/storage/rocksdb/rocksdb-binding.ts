@@ -4,7 +4,7 @@ import { lacksDescriptors } from "../../utils/exhaustion.ts";
 import { errorCode, errorText } from "../../utils/thrown.ts";
 import { noSpaceError } from "../space/full-volume.ts";
 import { LatestTombstoneRuns } from "./tombstone-runs.ts";
-import { type ColumnName, SYNC_MARK_KEY } from "../key-layout.ts";
+import { type ColumnName, keyAfter, SYNC_MARK_KEY } from "../key-layout.ts";
 import {
   type ImportBinding,
   importBinding,
@@ -397,6 +397,34 @@ export class RocksDb {
   }
 
   /**
+   * If the range has at most `rowsMax` rows, writes a range tombstone into each gap around them and
+   * returns true. If it has more, and finding them has taken `slowMs`, only the gaps up to there
+   * are covered.
+   *
+   * This deletes no row, provided that no other thread writes meanwhile. So the journal need not
+   * know of it, and open views keep reading from the live database.
+   */
+  coverGaps(
+    range: KeyRange,
+    { rowsMax, slowMs }: { readonly rowsMax: number; readonly slowMs: number },
+  ): boolean {
+    const startedAtMs = performance.now();
+    const keys = this.queryKeys(range, { limit: rowsMax + 1 });
+    const isWhole = keys.length <= rowsMax;
+    if (!isWhole && performance.now() - startedAtMs < slowMs) {
+      return false;
+    }
+    let { start } = range;
+    for (const end of isWhole ? [...keys, range.end] : keys) {
+      const gap = { ...this.#columnOf(range.column), gte: start, lt: end };
+      this.write([], { sync: false });
+      this.#run("write to", { code: "WRITE_FAILED" }, () => this.#binding.db_clear(this.#db, gap));
+      start = keyAfter(end);
+    }
+    return isWhole;
+  }
+
+  /**
    * True while memtables are written to files, which frees the write-ahead log, or files are
    * merged, which frees the space of deleted and overwritten data.
    */
@@ -466,13 +494,17 @@ export class RocksDb {
     return toRows(rows);
   }
 
-  /** All keys of the range, without values. */
-  queryKeys({ column, start, end }: KeyRange): readonly Uint8Array[] {
+  /** Returns all keys of the range, or the first `limit`, without values. */
+  queryKeys(
+    { column, start, end }: KeyRange,
+    { limit = INT32_MAX }: { readonly limit?: number } = {},
+  ): readonly Uint8Array[] {
     const { rows } = this.#run("read", { code: "READ_FAILED" }, () =>
       this.#binding.db_query(this.#db, {
         ...this.#columnOf(column),
         gte: start,
         lt: end,
+        limit,
         values: false,
         keyEncoding: "buffer",
       }),

@@ -19,6 +19,11 @@ const COPIES = 2;
  */
 const LEFT_SHARE = 1 / 16;
 
+/** Returns true if a flush that frees no space would leave the volume's safety margin free. */
+export function hasRoomToFlush(space: StorageSpace, paddingBytes: number): boolean {
+  return space.freeBytes > COPIES * paddingBytes + space.marginBytes;
+}
+
 /**
  * Decides whether to force RocksDB to flush all memtables, so that it frees the disk space of
  * deleted data. A flush is forced by filling the memtables with `paddingBytes` of dummy data.

@@ -3,6 +3,8 @@ import type { KeyRange, RocksDb, WriteOperation } from "../rocksdb/rocksdb-bindi
 
 /** Writes batches to the database, in the order of the calls. */
 export interface BatchWriter {
+  /** True if no write is in progress, so that the calling thread may write to the database. */
+  readonly isIdle: boolean;
   /** Writes one atomic batch; with `sync` it is durable when it finishes. @throws StorageError */
   write(operations: readonly WriteOperation[], options: { readonly sync: boolean }): Pending;
   /** Deletes all keys of a range, without a sync. @throws StorageError */
@@ -15,6 +17,7 @@ export interface BatchWriter {
 
 /** A batch writer that writes in the calling thread, and so blocks it, even during an fsync. */
 export class ThreadBatchWriter implements BatchWriter {
+  readonly isIdle = true;
   readonly #db: RocksDb;
 
   constructor(dependencies: { readonly db: RocksDb }) {

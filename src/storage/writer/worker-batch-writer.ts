@@ -86,9 +86,13 @@ export class WorkerBatchWriter implements BatchWriter {
     return writer;
   }
 
+  get isIdle(): boolean {
+    return this.#pending.length === 0 && !this.#isSyncing;
+  }
+
   write(operations: readonly WriteOperation[], options: { readonly sync: boolean }): Pending {
     const { sync } = options;
-    if (this.#pending.length === 0 && !this.#isSyncing && isSmall(operations)) {
+    if (this.isIdle && isSmall(operations)) {
       this.#checkAlive();
       if (!sync) {
         this.#db.write(operations, options);
