@@ -32,15 +32,6 @@ export interface Objection {
   readonly sentence: string;
 }
 
-/** Returns the answer to such a call in the mode `refuse`. */
-export function refusalFor({ about, sentence }: Objection): {
-  readonly code: "RESOURCE_EXHAUSTED" | "INVALID_ARGUMENT";
-  readonly message: string;
-} {
-  const code = about === "size" ? "RESOURCE_EXHAUSTED" : "INVALID_ARGUMENT";
-  return { code, message: `${sentence}; nothing was written` };
-}
-
 /** Refuses a call or warns about it, as the mode demands. */
 export class Objections {
   readonly #logger: Logger;
@@ -51,12 +42,11 @@ export class Objections {
   }
 
   /** @throws An error that refuses the call if the mode is `refuse`. */
-  raise(objection: Objection, mode: CheckMode): void {
+  raise({ about, sentence }: Objection, mode: CheckMode): void {
     if (mode === "refuse") {
-      const { code, message } = refusalFor(objection);
-      throw ruleError(code, message);
+      const code = about === "size" ? "RESOURCE_EXHAUSTED" : "INVALID_ARGUMENT";
+      throw ruleError(code, `${sentence}; nothing was written`);
     }
-    const { about, sentence } = objection;
     const count = this.#counts.get(about) ?? 0;
     this.#counts.set(about, count + 1);
     if (count % WARN_EVERY === 0) {

@@ -36,8 +36,8 @@ export function weightOf(key: Uint8Array, json: Uint8Array | null): number {
 }
 
 /**
- * Returns why a call has too many values, or null. Ask before parsing it: nested arrays take 28
- * times the memory of their text, so one request could fill the heap of a small member.
+ * Returns why a call has too many values, or null. Ask before parsing it: nested values can take
+ * 50 times the memory of their text, so one request could fill the heap of a small member.
  */
 export function objectionToSize(json: Uint8Array): Objection | null {
   // Each value after the first takes at least one byte.
@@ -54,16 +54,16 @@ function objectionToCount(values: number): Objection | null {
 
 /** Returns why valid JSON would not reach the application as it was sent, or is too large. */
 export function objectionToInput(json: Uint8Array): Objection | null {
+  const { values, inexact } = scan(json);
+  const tooLarge = objectionToCount(values);
+  if (tooLarge !== null) {
+    return tooLarge;
+  }
   const isMarked = json[9] === OPEN_LIST || json[11] === OPEN_LIST;
   const [, marked] =
     (isMarked && MARKED.exec(asBuffer(json).toString("utf8", 0, MARK_BYTES_MAX))) || [];
   if (marked !== undefined) {
     return { about: "input", sentence: String(JSON.parse(marked)) };
-  }
-  const { values, inexact } = scan(json);
-  const tooLarge = objectionToCount(values);
-  if (tooLarge !== null) {
-    return tooLarge;
   }
   if (inexact !== null) {
     const sentence = `the integer ${inexact.slice(0, DIGITS_SHOWN)} would become ${Number(inexact)} in JavaScript: send it as a string`;
@@ -72,18 +72,24 @@ export function objectionToInput(json: Uint8Array): Objection | null {
   return isUtf8(json) ? null : { about: "input", sentence: "the JSON is not valid UTF-8" };
 }
 
-/** Counts the values in valid JSON, and finds the first integer that parsing would change. */
+/**
+ * Counts the values in JSON, and finds the first integer that parsing would change. A value counts
+ * where it begins, because the parser needs memory even for those that are never closed.
+ */
 function scan(json: Uint8Array): { readonly values: number; readonly inexact: string | null } {
   let values = 1;
   let inexact: string | null = null;
   let previous = 0;
   for (let at = 0; at < json.length; at += 1) {
     const byte = json[at] ?? 0;
+    if ((previous | SMALL) === OPEN && byte > SPACE && (byte | SMALL) !== CLOSE) {
+      values += 1;
+    }
     if (byte === QUOTE) {
       for (at += 1; at < json.length && json[at] !== QUOTE; ) {
         at += json[at] === BACKSLASH ? 2 : 1;
       }
-    } else if (byte === COMMA || ((byte | SMALL) === CLOSE && (previous | SMALL) !== OPEN)) {
+    } else if (byte === COMMA) {
       values += 1;
     } else if (byte >= ZERO && byte <= NINE) {
       const start = at;

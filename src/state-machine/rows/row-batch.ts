@@ -187,7 +187,8 @@ export class RowBatch implements Disposable {
       case "indexStep":
         return books === null ? INVALID : this.#changeIndexes(() => this.#indexes.step());
       case "tooLarge":
-        return { kind: "rejected", ...entry.refusal };
+        // The check of its input refuses it before the application is called.
+        return this.#run(null, { index, term, caller, data, timer: null });
       case "invalid":
         return INVALID;
       default:

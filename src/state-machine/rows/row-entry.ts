@@ -1,8 +1,7 @@
 import { Buffer } from "node:buffer";
 import { asBuffer } from "../bytes.ts";
 import { valueAt } from "../../utils/json.ts";
-import type { ProposalRefusal } from "../types.ts";
-import { type CheckMode, refusalFor } from "./checks.ts";
+import type { CheckMode } from "./checks.ts";
 import type { IndexSpec } from "./index-spec.ts";
 import { objectionToSize } from "./json-scan.ts";
 import { decodeJson } from "./json.ts";
@@ -23,7 +22,8 @@ export type RowEntry =
   | { readonly kind: "retry" | "discard"; readonly name: string }
   /** Continues to build and to delete indexes. */
   | { readonly kind: "indexStep" }
-  | { readonly kind: "tooLarge"; readonly refusal: ProposalRefusal }
+  /** A command with too many values, which is refused when it is applied. */
+  | { readonly kind: "tooLarge" }
   | { readonly kind: "invalid" };
 
 /** What comes into force with a version, besides its code. */
@@ -58,9 +58,8 @@ export function encodeResolution(kind: "retry" | "discard", name: string): Buffe
 /** In the mode `refuse`, a command with too many values is not parsed. */
 export function decodeRowEntry(data: Uint8Array, mode: CheckMode = "off"): RowEntry {
   if (data[0] !== 0) {
-    const objection = mode === "refuse" ? objectionToSize(data) : null;
-    if (objection !== null) {
-      return { kind: "tooLarge", refusal: refusalFor(objection) };
+    if (mode === "refuse" && objectionToSize(data) !== null) {
+      return { kind: "tooLarge" };
     }
     const decoded = decodeJson(data);
     return decoded === null ? { kind: "invalid" } : { kind: "command", command: decoded.value };
@@ -77,7 +76,8 @@ export function decodeRowEntry(data: Uint8Array, mode: CheckMode = "off"): RowEn
 function decodeSwitch(text: string): RowEntry {
   const [, version, limit, json = "[]"] =
     /^\0rules ([1-9]\d{0,8})(?: ([1-9]\d{0,8})(?: (\[.*))?)?$/s.exec(text) ?? [];
-  const indexes = decodeJson(Buffer.from(json))?.value;
+  const bytes = Buffer.from(json);
+  const indexes = objectionToSize(bytes) === null ? decodeJson(bytes)?.value : undefined;
   if (version === undefined || !Array.isArray(indexes) || !indexes.every(isIndexSpec)) {
     return { kind: "invalid" };
   }

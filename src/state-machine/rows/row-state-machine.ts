@@ -186,14 +186,13 @@ class RowStateMachine implements StateMachine {
 
   checkProposal(data: Uint8Array): ProposalRefusal | null {
     const entry = decodeRowEntry(data, this.#mode);
-    if (entry.kind === "tooLarge") {
-      return entry.refusal;
-    }
     // Anybody may ask for a timer or a step of a build, because only what is due can happen. The
     // right to resolve a failed timer is checked when the entry is applied.
     const isOfChecks = ["indexStep", "retry", "discard"].includes(entry.kind);
     const isAllowed =
       entry.kind === "command" ||
+      // Only a refusal from the log tells a client that no earlier attempt has taken effect.
+      entry.kind === "tooLarge" ||
       (entry.kind === "switch" && this.#offered?.equals(data) === true) ||
       (entry.kind === "timer" && this.#ledger !== null) ||
       (isOfChecks && this.#mode !== "off");

@@ -60,13 +60,14 @@ describe("the limits of a command", () => {
     const message =
       "a call may have at most 100000 JSON values, found 100003: divide it into several; nothing was written";
 
-    expect(driver.machine.checkProposal?.(command)).toEqual({
-      code: "RESOURCE_EXHAUSTED",
-      message,
-    });
+    expect(driver.machine.checkProposal?.(command)).toBeNull();
     expect(driver.machine.freesSpace?.(command)).toBe(false);
     expect(await driver.applyBytes([command])).toEqual([`RESOURCE_EXHAUSTED: ${message}`]);
     await expect(driver.query({ query: "count", input })).rejects.toThrow(message);
+    const [unclosed] = await driver.applyBytes([Buffer.from("[".repeat(200_000))]);
+    expect(unclosed).toMatch(/^RESOURCE_EXHAUSTED: .* found 200000/);
+    const forged = Buffer.from(`\0rules 1 1 ${JSON.stringify([input, input])}`);
+    expect(driver.machine.checkProposal?.(forged)).toMatchObject({ code: "INVALID_ARGUMENT" });
 
     expect(parse.mock.calls.filter(([text]) => text.length > 100_000)).toHaveLength(0);
   });
