@@ -35,7 +35,7 @@ import type {
   StorageMetrics,
 } from "./rocksdb-options.ts";
 import { ReaderWatch } from "./readers/reader-watch.ts";
-import { hasRoomToFlush, isReclaimWorthIt, RECLAIM_PAUSE_MS } from "./space/reclaim-rule.ts";
+import { isReclaimWorthIt, RECLAIM_PAUSE_MS } from "./space/reclaim-rule.ts";
 import { recordOperations } from "./rocksdb/rocksdb-records.ts";
 import { generationRanges } from "./startup/rocksdb-recovery.ts";
 import { FrozenState, RocksDbStateView } from "./state/rocksdb-state-view.ts";
@@ -161,7 +161,7 @@ export class RocksDbStorage implements Storage {
       postponed: () => open.values.permits.pinnedSpace(),
       logger: this.#logger,
     });
-    this.#covers = new TombstoneCovers(open);
+    this.#covers = new TombstoneCovers({ ...open, latch: this.#latch });
     this.#generationHighest = open.state.log.generation;
     this.checks = new RocksDbChecks(options, {
       ...this.#log,
@@ -505,7 +505,7 @@ export class RocksDbStorage implements Storage {
     if (this.#values.files.sizes.size > 0) {
       await this.#collectValues();
     }
-    if (this.#coverTombstones()) {
+    if (this.#closing === null && this.#covers.step(this.#state.log.generation)) {
       await this.#flush(["state"]);
     }
     const { space } = this.#spaceWatch;
@@ -660,20 +660,6 @@ export class RocksDbStorage implements Storage {
       allWritten(() => this.#measured("persist", operations, { sync }), appended.durable),
     );
     this.#spaceWatch.wrote(appended.bytes, 1);
-  }
-
-  /** Returns true if the rows should now be flushed, and the volume has room for the padding. */
-  #coverTombstones(): boolean {
-    if (!this.#writer.isIdle || this.#closing !== null || this.#latch.failure !== null) {
-      return false;
-    }
-    let needsFlush = false;
-    this.#latch.run(() => {
-      needsFlush = this.#covers.step(this.#state.log.generation);
-      return null;
-    });
-    const paddingBytes = this.#retainedLogs.flushBytes("state");
-    return needsFlush && hasRoomToFlush(this.#spaceWatch.space, paddingBytes);
   }
 
   /** Frees the space of large values that are no longer needed, a little with each call. */

@@ -397,9 +397,9 @@ export class RocksDb {
   }
 
   /**
-   * If the range has at most `rowsMax` rows, writes a range tombstone into each gap around them and
-   * returns true. If it has more, and finding them has taken `slowMs`, only the gaps up to there
-   * are covered.
+   * If the range has at most `rowsMax` rows, writes a range tombstone into each gap around them. If
+   * it has more, and finding them has taken `slowMs`, only the gaps up to there are covered.
+   * Returns how much of the range was covered.
    *
    * This deletes no row, provided that no other thread writes meanwhile. So the journal need not
    * know of it, and open views keep reading from the live database.
@@ -407,12 +407,12 @@ export class RocksDb {
   coverGaps(
     range: KeyRange,
     { rowsMax, slowMs }: { readonly rowsMax: number; readonly slowMs: number },
-  ): boolean {
+  ): "whole" | "part" | "none" {
     const startedAtMs = performance.now();
     const keys = this.queryKeys(range, { limit: rowsMax + 1 });
     const isWhole = keys.length <= rowsMax;
     if (!isWhole && performance.now() - startedAtMs < slowMs) {
-      return false;
+      return "none";
     }
     let { start } = range;
     for (const end of isWhole ? [...keys, range.end] : keys) {
@@ -421,7 +421,7 @@ export class RocksDb {
       this.#run("write to", { code: "WRITE_FAILED" }, () => this.#binding.db_clear(this.#db, gap));
       start = keyAfter(end);
     }
-    return isWhole;
+    return isWhole ? "whole" : "part";
   }
 
   /**
@@ -499,7 +499,7 @@ export class RocksDb {
     { column, start, end }: KeyRange,
     { limit = INT32_MAX }: { readonly limit?: number } = {},
   ): readonly Uint8Array[] {
-    const { rows } = this.#run("read", { code: "READ_FAILED" }, () =>
+    const { rows, finished } = this.#run("read", { code: "READ_FAILED" }, () =>
       this.#binding.db_query(this.#db, {
         ...this.#columnOf(column),
         gte: start,
@@ -509,6 +509,8 @@ export class RocksDb {
         keyEncoding: "buffer",
       }),
     );
+    // A caller may delete the gaps between these keys, so none may be missing.
+    assert(finished, "a query of keys must reach its limit or the end of its range");
     return rows.filter((key) => key !== null && key !== undefined);
   }
 

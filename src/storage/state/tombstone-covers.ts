@@ -1,12 +1,17 @@
 import type { KeyValueWrite } from "../../model/key-value.ts";
 import { rowKey } from "../key-layout.ts";
+import type { RetainedLogs } from "../rocksdb/retained-logs.ts";
 import type { KeyRange, RocksDb } from "../rocksdb/rocksdb-binding.ts";
+import { hasRoomToFlush } from "../space/reclaim-rule.ts";
+import type { SpaceWatch } from "../space/space-watch.ts";
+import type { WriteLatch } from "../write-latch.ts";
+import type { BatchWriter } from "../writer/batch-writer.ts";
 import { DeletedSpans } from "./deleted-spans.ts";
 
 /** No further span is begun after this time, because the node waits meanwhile. */
 const STEP_MS = 15;
 /** A span with at most this many rows is covered, with one range tombstone for each gap. */
-const ROWS_MAX = 8;
+const ROWS_MAX = 32;
 /**
  * A read that takes this long has crossed far more tombstones than a span usually has, such as
  * those from before a restart. What it has crossed is covered, however many rows follow.
@@ -21,19 +26,27 @@ const UNFLUSHED_SPANS_MAX = 48;
 const SPANS_PROBED = 4;
 const UNFLUSHED_SPAN_MS = 0.25;
 
+interface Dependencies {
+  readonly db: RocksDb;
+  readonly writer: BatchWriter;
+  readonly latch: WriteLatch;
+  readonly retainedLogs: RetainedLogs;
+  readonly spaceWatch: SpaceWatch;
+}
+
 /**
  * Covers long runs of tombstones with range tombstones, which an iterator skips in one step.
  * Otherwise a single read would block the thread for about a second for each million deleted rows,
  * and the binding can neither interrupt such a read nor compact a range.
  */
 export class TombstoneCovers {
-  readonly #db: RocksDb;
+  readonly #dependencies: Dependencies;
   readonly #spans = new DeletedSpans();
   /** The latest covered spans, with the oldest first. */
   #covered: KeyRange[] = [];
 
-  constructor({ db }: { readonly db: RocksDb }) {
-    this.#db = db;
+  constructor(dependencies: Dependencies) {
+    this.#dependencies = dependencies;
   }
 
   applied(writes: readonly KeyValueWrite[]): void {
@@ -41,12 +54,25 @@ export class TombstoneCovers {
   }
 
   /**
-   * Covers a few spans of this generation. No other thread may write meanwhile. Returns true if the
-   * memtables of the rows should now be flushed.
+   * Covers a few spans of this generation. Returns true if the memtables of the rows should now be
+   * flushed, and the volume has room for that.
    *
    * @throws StorageError
    */
   step(generation: number): boolean {
+    const { writer, latch, retainedLogs, spaceWatch } = this.#dependencies;
+    // Another thread could put a row into a gap just before the gap is covered.
+    if (!writer.isIdle || latch.failure !== null) {
+      return false;
+    }
+    latch.run(() => {
+      this.#coverSome(generation);
+      return null;
+    });
+    return this.#needsFlush() && hasRoomToFlush(spaceWatch.space, retainedLogs.flushBytes("state"));
+  }
+
+  #coverSome(generation: number): void {
     const startedAtMs = performance.now();
     for (let nowMs = startedAtMs; nowMs - startedAtMs < STEP_MS; nowMs = performance.now()) {
       const wasDue = this.#spans.examineNext(nowMs, ({ start, end }) =>
@@ -60,15 +86,16 @@ export class TombstoneCovers {
         break;
       }
     }
-    return this.#needsFlush();
   }
 
   #cover(span: KeyRange): boolean {
-    const isCovered = this.#db.coverGaps(span, { rowsMax: ROWS_MAX, slowMs: VERY_SLOW_MS });
-    if (isCovered) {
+    const { db } = this.#dependencies;
+    const covered = db.coverGaps(span, { rowsMax: ROWS_MAX, slowMs: VERY_SLOW_MS });
+    if (covered === "whole") {
       this.#covered.push(span);
     }
-    return isCovered;
+    // A span that was very slow is not read again, because it might be just as slow.
+    return covered !== "none";
   }
 
   #needsFlush(): boolean {
@@ -77,7 +104,7 @@ export class TombstoneCovers {
     }
     const isUnflushed = this.#covered.splice(0, SPANS_PROBED).some((span) => {
       const startedAtMs = performance.now();
-      this.#db.queryKeys(span, { limit: ROWS_MAX });
+      this.#dependencies.db.queryKeys(span, { limit: ROWS_MAX });
       return performance.now() - startedAtMs >= UNFLUSHED_SPAN_MS;
     });
     if (isUnflushed) {

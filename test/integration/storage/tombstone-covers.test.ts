@@ -7,6 +7,7 @@ import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { RocksDb } from "../../../src/storage/rocksdb/rocksdb-binding.ts";
 import { DELETIONS_PER_SPAN } from "../../../src/storage/state/deleted-spans.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { eventually } from "../../support/eventually.ts";
 import { Random } from "../../support/random.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
@@ -117,7 +118,7 @@ describe("the covers of tombstones", () => {
       const store = await Store.create();
       const all = numbers(8 * DELETIONS_PER_SPAN);
       // The rows that stay are single ones, neighbours, and a dense block.
-      const stays = (key: number): boolean => key % 3000 < 2 || (key > 9000 && key < 9100);
+      const stays = (key: number): boolean => key % 400 < 2 || (key > 9000 && key < 9100);
       const deleted = ORDERS[order](all.filter((key) => !stays(key)));
       const covers = vi.spyOn(RocksDb.prototype, "coverGaps");
       await store.write("put", all);
@@ -130,7 +131,9 @@ describe("the covers of tombstones", () => {
       await store.write("delete", deleted.slice(20_000));
       await store.idle();
 
-      expect(covers.mock.results.filter(({ value }) => value === true).length).toBeGreaterThan(2);
+      expect(covers.mock.results.filter(({ value }) => value === "whole").length).toBeGreaterThan(
+        2,
+      );
       const expected = all.filter((key) => stays(key) || again.includes(key));
       expect(numbersIn(store.view())).toEqual(expected);
       expect(numbersIn(store.view(), { reverse: true })).toEqual(expected.toReversed());
@@ -159,8 +162,26 @@ describe("the covers of tombstones", () => {
     );
 
     // An empty batch goes before each range tombstone.
-    expect(writes.mock.calls.filter(([batch]) => batch.length === 0)).toHaveLength(9);
+    expect(writes.mock.calls.filter(([batch]) => batch.length === 0)).toHaveLength(33);
     expect(numbersIn(store.view())).toEqual(all.filter((key) => key % 100 === 0));
+  });
+
+  it("wait while the writer thread writes", async () => {
+    const store = await Store.create();
+    const { storage } = store;
+    const reclaim = vi.spyOn(storage, "reclaim").mockResolvedValue();
+    await store.write("delete", numbers(2 * DELETIONS_PER_SPAN));
+    reclaim.mockRestore();
+    const covers = vi.spyOn(RocksDb.prototype, "coverGaps");
+    const stage = await storage.stage();
+
+    const writing = stage.write([{ op: "put", key: keyOf(0), value: Buffer.alloc(2 * MIB) }]);
+    await storage.reclaim();
+    expect(covers).not.toHaveBeenCalled();
+    await writing;
+    await storage.reclaim();
+
+    expect(covers).toHaveReturnedWith("whole");
   });
 
   it("make the first read across many deleted rows cheap, although they were in memtables", async () => {
@@ -187,9 +208,8 @@ describe("the covers of tombstones", () => {
     reclaim.mockRestore();
 
     await store.idle();
-    await expect.poll(() => db.isSettling, { timeout: 600_000 }).toBe(false);
 
     expect(numbersIn(store.view())).toEqual([count]);
-    await expect.poll(crossingMs, { timeout: 60_000 }).toBeLessThan(uncoveredMs / 4);
+    await eventually(() => expect(crossingMs()).toBeLessThan(uncoveredMs / 4));
   });
 });

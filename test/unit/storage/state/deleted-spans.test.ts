@@ -1,13 +1,12 @@
 import { describe, expect, it } from "vitest";
-import type { KeyValueWrite } from "../../../../src/model/key-value.ts";
 import { DELETIONS_PER_SPAN, DeletedSpans } from "../../../../src/storage/state/deleted-spans.ts";
 
 /** Deletes so many keys that each of these becomes a sample. */
 function sample(spans: DeletedSpans, ...keys: readonly string[]): void {
-  const writes = Array.from<KeyValueWrite>({ length: DELETIONS_PER_SPAN });
+  const numbers = [...Array(DELETIONS_PER_SPAN).keys()];
   for (const key of keys) {
     const write = { op: "delete", key: Buffer.from(key) } as const;
-    spans.wrote(writes.fill(write));
+    spans.wrote(numbers.map(() => write));
   }
 }
 
@@ -15,7 +14,7 @@ function due(spans: DeletedSpans, nowMs: number, { isFinished = true } = {}): re
   const found: string[] = [];
   for (let isDue = true; isDue; ) {
     isDue = spans.examineNext(nowMs, ({ start, end }) => {
-      found.push(`${Buffer.from(start)}-${Buffer.from(end)}`);
+      found.push([start, end].map((key) => Buffer.from(key).toString()).join("-"));
       return isFinished;
     });
   }
