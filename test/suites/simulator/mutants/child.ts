@@ -12,10 +12,17 @@ export interface ChildOutcome {
 
 const OUTPUT_BYTES_MAX = 4 * 1024 * 1024;
 
-/** Runs a program to its end, or kills it with all that it has started when its time is over. */
+/**
+ * Runs a program to its end, or kills it with all that it has started when its time is over. With
+ * `reportsProgress`, that time begins anew whenever the program prints something.
+ */
 export async function runChild(
   command: { readonly file: string; readonly args: readonly string[]; readonly folder: string },
-  options: { readonly timeoutMs: number; readonly signal: AbortSignal },
+  options: {
+    readonly timeoutMs: number;
+    readonly reportsProgress?: boolean;
+    readonly signal: AbortSignal;
+  },
 ): Promise<ChildOutcome> {
   return await new Promise((resolve, reject) => {
     // A group of its own, so that its own children end with it.
@@ -29,6 +36,9 @@ export async function runChild(
     let isLate = false;
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
       stdout = (stdout + text).slice(-OUTPUT_BYTES_MAX);
+      if (options.reportsProgress === true && !isLate) {
+        timer.refresh();
+      }
     });
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
       stderr = (stderr + text).slice(-OUTPUT_BYTES_MAX);

@@ -6,6 +6,8 @@ import type { JudgeReport, SeedBudget, Verdict } from "./verdict.ts";
 
 /** The compiler needs about 15 seconds of processor time, and far longer on a busy machine. */
 const COMPILE_TIMEOUT_MS = 600_000;
+/** This limit on one seed only ends a simulation that hangs. A seed takes up to a few seconds. */
+const SEED_TIMEOUT_MS = 300_000;
 /** Of a suite: one that hangs has noticed nothing that it could name. */
 const SUITE_TIMEOUT_MS = 240_000;
 /** Whole nodes on RocksDB behind real sockets: what the simulator replaces by its own. */
@@ -16,11 +18,11 @@ const REAL_SMOKE = {
 
 /** Compiles a program and gives it to those who must notice that it is broken. */
 export class Examiner {
-  readonly #options: { readonly compile: boolean; readonly seedsTimeoutMs: number };
+  readonly #options: { readonly compile: boolean };
   readonly #signal: AbortSignal;
 
   constructor(
-    options: { readonly compile: boolean; readonly seedsTimeoutMs: number },
+    options: { readonly compile: boolean },
     dependencies: { readonly signal: AbortSignal },
   ) {
     this.#options = options;
@@ -61,7 +63,7 @@ export class Examiner {
     // The program tsx would stand between the simulation and us, and hide a signal that ends it.
     const outcome = await runChild(
       { file: process.execPath, args, folder: copy.path },
-      { timeoutMs: this.#options.seedsTimeoutMs, signal: this.#signal },
+      { timeoutMs: SEED_TIMEOUT_MS, reportsProgress: true, signal: this.#signal },
     );
     const report = parseReport(outcome.stdout);
     if (report === null) {

@@ -21,9 +21,6 @@ const SEEDS_DEFAULT = 1000;
  */
 const BASELINE_SEEDS_QUICK = 30;
 const STEPS_DEFAULT = 3000;
-/** A seed takes well below a second; a mutant may make it livelier. */
-const SEED_TIMEOUT_MS = 3000;
-const SEEDS_TIMEOUT_LEAST_MS = 120_000;
 
 interface MutantsOptions {
   readonly mutants: readonly Mutant[];
@@ -130,7 +127,7 @@ async function examineMutants(
 ): Promise<readonly Examined[]> {
   const { hints, tell, signal } = dependencies;
   const { mutants, jobs } = options;
-  const examiner = createExaminer(options, dependencies);
+  const examiner = new Examiner(options, dependencies);
   const examined: Examined[] = [];
   await examineEach(mutants, { jobs, signal }, async (copy, mutant) => {
     copy.become(mutant);
@@ -168,7 +165,7 @@ async function examineBaseline(
 ): Promise<readonly Verdict[]> {
   const { hints, tell, signal } = dependencies;
   const { baselines, jobs, baselineSeeds, steps } = options;
-  const examiner = createExaminer(options, dependencies);
+  const examiner = new Examiner(options, dependencies);
   const verdicts: Verdict[] = [];
   await examineEach(baselines, { jobs, signal }, async (copy, { suites, profile, mutants }) => {
     const hinted = hints.seedsFor(mutants);
@@ -183,14 +180,6 @@ async function examineBaseline(
     );
   });
   return verdicts;
-}
-
-function createExaminer(
-  { compile, seeds }: MutantsOptions,
-  dependencies: { readonly signal: AbortSignal },
-): Examiner {
-  const seedsTimeoutMs = Math.max(SEEDS_TIMEOUT_LEAST_MS, seeds * SEED_TIMEOUT_MS);
-  return new Examiner({ compile, seedsTimeoutMs }, dependencies);
 }
 
 async function main(args: readonly string[]): Promise<number> {
