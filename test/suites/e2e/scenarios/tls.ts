@@ -7,6 +7,7 @@ import {
 } from "../../../../src/operator/crd/names.ts";
 import { type ClusterRef, patchSpec, raftCluster, runInPod, waitReady } from "../clients.ts";
 import { conditionOf, type KubernetesObject, waitFor } from "../kubernetes.ts";
+import { inManualFolder, runManual } from "../manual-shell.ts";
 import { podsOf } from "../membership-watch.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { longestPauseMs, Writer } from "../writer.ts";
@@ -127,6 +128,14 @@ export const TLS: Scenario = {
       await untilCertificates(context, cluster, ({ trusted }) => {
         return trusted.includes(before.trusted.trim()) && trusted.length > before.trusted.length;
       });
+      await waitFor("the rotation to wait for clients", IN_FORCE_MAX_MS, async () => {
+        const found = await context.kubernetes.raftCluster(cluster);
+        return found?.status?.rotation?.phase === "WaitingForClients" ? true : null;
+      });
+      const waiting = await certificatesOf(context, cluster);
+      check(waiting.trusted.includes(before.trusted.trim()), "the old CA was dropped unasked");
+      const script = `kubectl raft rotate --continue --cluster ${name}`;
+      await inManualFolder(context, (folder) => runManual(context, { script, folder, namespace }));
       await untilCertificates(context, cluster, ({ trusted }) => {
         return trusted !== "" && !trusted.includes(before.trusted.trim());
       });
