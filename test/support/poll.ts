@@ -8,6 +8,8 @@ const STEP_MS = 100;
 export interface PollOptions {
   /** How long to wait, counting only time in which this process ran. Defaults to `WAIT_MAX_MS`. */
   readonly waitMs?: number;
+  /** Counts the steps of work that must come first. After each step, the time starts again. */
+  readonly progress?: () => number;
   /** The pause between attempts. By default it grows from 2 ms to 250 ms with the time waited. */
   readonly everyMs?: number;
   /** Returns text to append to the error, such as the last state that was seen. */
@@ -20,11 +22,14 @@ function nowMs(): number {
 }
 
 /** Resolves after this much time, of which a stall or a pause of the process uses almost none. */
-async function runFor(durationMs: number, signal: AbortSignal): Promise<void> {
+async function runFor(
+  durationMs: number,
+  { progress, signal }: { readonly progress: () => number; readonly signal: AbortSignal },
+): Promise<void> {
   for (let leftMs = durationMs; leftMs > 0; ) {
-    const startMs = nowMs();
+    const [startMs, before] = [nowMs(), progress()];
     await pause(Math.min(STEP_MS, leftMs), undefined, { signal });
-    leftMs -= Math.min(nowMs() - startMs, 2 * STEP_MS);
+    leftMs = progress() === before ? leftMs - Math.min(nowMs() - startMs, 2 * STEP_MS) : durationMs;
   }
 }
 
@@ -38,7 +43,7 @@ async function runFor(durationMs: number, signal: AbortSignal): Promise<void> {
 export async function poll<T>(
   what: string,
   ask: () => T | null | false | Promise<T | null | false>,
-  { waitMs = WAIT_MAX_MS, everyMs, explain = () => "" }: PollOptions = {},
+  { waitMs = WAIT_MAX_MS, progress = () => 0, everyMs, explain = () => "" }: PollOptions = {},
 ): Promise<T> {
   const ended = new AbortController();
   const { signal } = ended;
@@ -55,7 +60,7 @@ export async function poll<T>(
     }
   };
   const giveUp = async (): Promise<never> => {
-    await runFor(waitMs, signal);
+    await runFor(waitMs, { progress, signal });
     throw new Error(`gave up after ${waitMs / 1000} s waiting for this: ${what}${explain()}`);
   };
   const exit = new Promise<never>((_, reject) => {

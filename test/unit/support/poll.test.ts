@@ -27,6 +27,16 @@ describe("a wait", () => {
     );
   });
 
+  it("starts its time again after each step of progress, and ends when the steps stop", async () => {
+    let steps = 0;
+    const progress = (): number => {
+      steps = Math.min(steps + 1, 9);
+      return steps;
+    };
+    await expect(poll("an answer", never, { waitMs: 10, progress })).rejects.toThrow("gave up");
+    expect(steps).toBe(9);
+  });
+
   it("keeps going under fake timers", async () => {
     vi.useFakeTimers();
     try {

@@ -41,6 +41,7 @@ export class Stage {
   readonly #startedMs = performance.now();
   #lastQueued: Promise<unknown> = Promise.resolve();
   #lastStep: Promise<unknown> = Promise.resolve();
+  #progress = 0;
 
   constructor(options: StageOptions, dependencies: StageDependencies) {
     this.options = options;
@@ -89,7 +90,16 @@ export class Stage {
       this.#dependencies.failed.throwIfAborted();
       return await look();
     };
-    return await untilCluster(this.cluster, what, lookUnlessFailed, { everyMs: POLL_MS });
+    const options = { everyMs: POLL_MS, progress: () => this.#progress };
+    return await untilCluster(this.cluster, what, lookUnlessFailed, options);
+  }
+
+  /**
+   * A fault that holds up the other features through several waits of its own calls this after each
+   * of them. The others then do not give up while the fault is still on its way to its end.
+   */
+  noteProgress(): void {
+    this.#progress += 1;
   }
 
   /**

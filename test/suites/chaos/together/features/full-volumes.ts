@@ -32,11 +32,13 @@ export function fullVolumes(stage: Stage): Feature {
       }
       return signal.aborted || outcomes.includes("noSpace");
     });
+    stage.noteProgress();
     if (!signal.aborted) {
       const place = random.pick(cluster.places);
       await cluster.kill(place);
       await cluster.startNode(place);
       await untilWhole(stage);
+      stage.noteProgress();
       started.add();
       stage.say(`the volumes are full after ${count} puts, and place ${place} has started again`);
     }
@@ -49,14 +51,22 @@ export function fullVolumes(stage: Stage): Feature {
     await unlessInterrupted(stage, "a reader of a full volume", reading);
   };
 
+  /** Each key of the ballast takes a sweep. Until the last one, the history is not compacted. */
+  const remove = async (client: OwnerClient, key: string, rangeEnd: string): Promise<void> => {
+    await client.mustDelete(key, rangeEnd);
+    stage.noteProgress();
+    await stage.untilRecorded(await client.revision());
+    stage.noteProgress();
+  };
+
   const free = async (client: OwnerClient): Promise<void> => {
     const done = new AbortController();
     const holding = Promise.all(cluster.places.map(async (place) => hold(place, done.signal)));
     const deleting = (async () => {
       // At first half of each file stays in use, so the collector must copy values to free space.
-      await client.mustDelete("ballast/0", `ballast/${GROUPS / 2}`);
+      await remove(client, "ballast/0", `ballast/${GROUPS / 2}`);
       await client.mustPut("ballast/probe", BALLAST_BYTES);
-      await client.mustDelete("ballast/", "ballast0");
+      await remove(client, "ballast/", "ballast0");
     })().finally(() => done.abort());
     await Promise.all([holding, deleting]);
   };
