@@ -2,28 +2,33 @@ import type { ScenarioContext } from "./scenario.ts";
 
 /** Restarts the operator on another machine than these, which are about to be disconnected. */
 export async function moveOperatorOff(
-  { kubernetes, operator }: ScenarioContext,
+  context: ScenarioContext,
   machines: readonly string[],
 ): Promise<void> {
-  await kubernetes.kubectl(["cordon", ...machines]);
-  try {
-    await operator.scale(0);
-    await operator.scale(1);
-  } finally {
-    await kubernetes.kubectl(["uncordon", ...machines]);
-  }
+  await whileCordoned(context, machines, async () => {
+    await context.operator.scale(0);
+    await context.operator.scale(1);
+  });
 }
 
 /** While the part runs, no machine accepts another pod. */
 export async function withoutMachines(
-  { kubernetes }: ScenarioContext,
+  context: ScenarioContext,
   part: () => Promise<void>,
 ): Promise<void> {
-  const names = (await kubernetes.list("nodes", {})).map(({ metadata }) => metadata.name);
-  await kubernetes.kubectl(["cordon", ...names]);
+  const names = (await context.kubernetes.list("nodes", {})).map(({ metadata }) => metadata.name);
+  await whileCordoned(context, names, part);
+}
+
+async function whileCordoned(
+  { kubernetes }: ScenarioContext,
+  machines: readonly string[],
+  part: () => Promise<void>,
+): Promise<void> {
+  await kubernetes.kubectl(["cordon", ...machines]);
   try {
     await part();
   } finally {
-    await kubernetes.kubectl(["uncordon", ...names]);
+    await kubernetes.kubectl(["uncordon", ...machines]);
   }
 }
