@@ -115,6 +115,11 @@ tests:
         exp_samples:
           - { labels: '{alertname="RaftIndexFailed", raftcluster="twice"}', value: 1 }
           - &kept { labels: '{alertname="RaftTimersFailed", raftcluster="kept"}', value: 1 }
+      # The description names the index.
+      - expr: count by (index) (ALERTS{alertname="RaftIndexFailed"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{index="a.b"}', value: 1 }
       - <<: *at
         eval_time: 110m
         exp_samples: [*kept]
