@@ -188,7 +188,7 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
   "mutants-4": [mutants("4/4")],
   etcd: [
     step("beside etcd", 10, npm("differential:etcd"), "go", "etcd"),
-    step("Kubernetes' storage tests", 2, npm("kubernetes-storage"), "go"),
+    step("Kubernetes' storage tests", 2, npm("kubernetes-storage"), "go", "storageTests"),
     step("HTTP/2", 1, npm("http2"), "go"),
   ],
   clients: [

@@ -46,6 +46,7 @@ export type ToolName =
   | "python"
   | "registry"
   | "s3"
+  | "storageTests"
   | "strace"
   | "syft"
   | "zsh";
@@ -99,6 +100,11 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
   s3: {
     install: `node --import tsx --eval 'import("./test/support/s3-server.ts")
       .then(({ installS3Server }) => process.exit(installS3Server() === null ? 1 : 0))'`,
+  },
+  // Compiling them takes several times as long as running them.
+  storageTests: {
+    install: `node --import tsx --eval 'import("./test/suites/kubernetes-storage/build.ts")
+      .then(({ buildStorageTests }) => buildStorageTests(console.log))'`,
   },
   strace: debian("strace"),
   syft: {
