@@ -31,6 +31,8 @@ const BYTES = {
   decode: (bytes: Uint8Array) => bytes,
 };
 const RAW = { request: BYTES, response: BYTES };
+/** A busy machine can pause the archiver. That affects only users and leases without keys. */
+const ARCHIVER_WAS_SLOW = /^revision \d+ was written while the archiver was away, so the users /;
 const etcd = findEtcd();
 
 function range(client: TestClient, revision: number): Promise<etcdserverpb.RangeResponse> {
@@ -111,7 +113,7 @@ it.skipIf(etcd === null).each(SEEDS)(
       const { snapshot } = await openArchivedState(folder, {
         target: { kind: "revision", revision },
         signal: new AbortController().signal,
-        note: (sentence) => expect.fail(sentence),
+        note: (sentence) => expect(sentence).toMatch(ARCHIVER_WAS_SLOW),
       });
       const found = (await stagedDriver(snapshot)).machine.range({ ...KV_RANGE_DEFAULTS, ...ALL });
       const records = found.kind === "rejected" ? [] : found.kvs;

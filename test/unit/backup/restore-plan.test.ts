@@ -160,6 +160,21 @@ describe("a restore to a time", () => {
 });
 
 describe("the users of a restore", () => {
+  it("are those after an outage, with a note, if the revision was written during it", async () => {
+    const archive = begun();
+    archive.file([60, 20, "bob"], [61, 30, "bob"]);
+
+    expect(await archive.plan(atRevision(15))).toEqual({
+      revision: 15,
+      user: "bob",
+      notes: [
+        "revision 15 was written while the archiver was away, so the users are those of 2026-03-10T14:01:00Z, and leases without keys are those of 2026-03-10T14:00:02Z",
+      ],
+    });
+    expect((await archive.plan(atRevision(20))).notes).toEqual([]);
+    expect((await archive.plan(atRevision(25))).notes).toEqual([]);
+  });
+
   it.each([NEWEST, atRevision(10), atTime(1)])(
     "include a change in the second of the snapshot ($kind)",
     async (target) => {
