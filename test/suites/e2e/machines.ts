@@ -20,7 +20,8 @@ export async function withoutMachines(
   await whileCordoned(context, names, part);
 }
 
-async function whileCordoned(
+/** While the part runs, these machines accept no further pod. */
+export async function whileCordoned(
   { kubernetes }: ScenarioContext,
   machines: readonly string[],
   part: () => Promise<void>,

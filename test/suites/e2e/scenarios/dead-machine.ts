@@ -1,6 +1,7 @@
 import { claimName, podName } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, scale, waitReady } from "../clients.ts";
 import { conditionOf, waitFor } from "../kubernetes.ts";
+import { whileCordoned } from "../machines.ts";
 import { checkConfigurations, podsOf } from "../membership-watch.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { Writer } from "../writer.ts";
@@ -27,15 +28,12 @@ export const DEAD_MACHINE: Scenario = {
       kubernetes.get("pvc", { namespace, name: claimName(cluster.name, 2) });
 
     const writer = await step("three members, the third on the last machine", async () => {
-      await kubernetes.kubectl(["cordon", last]);
-      try {
+      await whileCordoned(context, [last], async () => {
         await kubernetes.apply(
           raftCluster(cluster, { replicas: 2, terminationGracePeriodSeconds: 10 }),
         );
         await waitReady(context, cluster);
-      } finally {
-        await kubernetes.kubectl(["uncordon", last]);
-      }
+      });
       await scale(context, cluster, 3);
       await waitReady(context, cluster);
       const third = (await podsOf(context, cluster)).find(

@@ -2,6 +2,7 @@ import { claimName } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, waitReady } from "../clients.ts";
 import { sharedStorage } from "../placement.ts";
 import { waitFor } from "../kubernetes.ts";
+import { whileCordoned } from "../machines.ts";
 import { podsOf } from "../membership-watch.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { Writer } from "../writer.ts";
@@ -24,8 +25,7 @@ export const MAINTENANCE: Scenario = {
         }),
       );
 
-    await kubernetes.kubectl(["cordon", last]);
-    try {
+    await whileCordoned(context, [last], async () => {
       await step("three members on two machines: the status says what that means", async () => {
         await kubernetes.apply(
           raftCluster(cluster, { replicas: 3, storage: sharedStorage(context) }),
@@ -34,9 +34,7 @@ export const MAINTENANCE: Scenario = {
         const tolerance = status?.quorum?.machineFaultTolerance;
         check(tolerance === 0, `machineFaultTolerance is ${tolerance ?? "unknown"}, not 0`);
       });
-    } finally {
-      await kubernetes.kubectl(["uncordon", last]);
-    }
+    });
     const writer = await Writer.start(context, cluster, { machine: first });
     const [podsBefore, volumesBefore] = [await podsOf(context, cluster), await volumes()];
     await step("the third machine is open again: one member moves there", async () => {

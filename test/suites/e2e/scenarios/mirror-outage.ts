@@ -13,6 +13,7 @@ import {
   whyNoApiServer,
 } from "../control-plane.ts";
 import { waitFor } from "../kubernetes.ts";
+import { withoutMachines } from "../machines.ts";
 import { WAIT_MAX_MS, WITH_USERS } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { follow, type Sites, withSites } from "../two-sites.ts";
@@ -95,16 +96,11 @@ async function play(sites: Sites, destination: Destination): Promise<void> {
 
 /** Deletes the pods of the mirror and the archiver, whose successors stay pending meanwhile. */
 async function stopReaders({ east, west }: Sites, meanwhile: () => Promise<void>): Promise<void> {
-  const { kubernetes } = east.context;
-  const machines = (await kubernetes.list("nodes", {})).map(({ metadata }) => metadata.name);
-  await kubernetes.kubectl(["cordon", ...machines]);
-  try {
+  await withoutMachines(east.context, async () => {
     await west.run(`kubectl delete pod ${(await west.podOf("from-east")).name}`);
     await east.run("kubectl delete $(kubectl get pods --output=name | grep demo-archive)");
     await meanwhile();
-  } finally {
-    await kubernetes.kubectl(["uncordon", ...machines]);
-  }
+  });
 }
 
 /** kube-apiserver writes a key for each compaction. An ordinary client must see them at once. */

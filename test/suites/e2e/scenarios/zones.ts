@@ -2,7 +2,7 @@ import { DATA_PATH } from "../../../../src/operator/kubernetes-host/manifests/po
 import { backUp, BUCKET, checkComplete, createKeys, withS3Server } from "../backups.ts";
 import { type ClusterRef, raftCluster, scale, untilCluster, waitReady } from "../clients.ts";
 import { conditionOf } from "../kubernetes.ts";
-import { moveOperatorOff } from "../machines.ts";
+import { moveOperatorOff, whileCordoned } from "../machines.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
 import { checkUntouched, podsOf } from "../membership-watch.ts";
 import { checkSpread, zonalCluster } from "../placement.ts";
@@ -89,16 +89,13 @@ const RESTORE_WITHOUT_A_ZONE = zoneScenario(
           await run("kubectl raft kv put greeting later");
         });
         await step("without room for the new member, nothing is restored", async () => {
-          await kubernetes.kubectl(["cordon", FIRST, SECOND, LAST]);
-          try {
+          await whileCordoned(context, [FIRST, SECOND, LAST], async () => {
             const printed = await run(
               "! kubectl raft restore demo --from early --yes --timeout=20s 2>&1",
             );
             check(printed.includes("the new member cannot be placed"), printed);
             await run("kubectl raft restore demo --cancel");
-          } finally {
-            await kubernetes.kubectl(["uncordon", FIRST, SECOND, LAST]);
-          }
+          });
           await waitReady(context, cluster, PATIENCE_MS);
         });
         const lost = (await podsOf(context, cluster)).find(({ machine }) => machine === LAST)?.name;
@@ -126,13 +123,10 @@ const CROWDED_ZONE = zoneScenario(
   async (context, cluster) => {
     const { kubernetes, step } = context;
     await step("three members in two zones, because the third was closed", async () => {
-      await kubernetes.kubectl(["cordon", LAST]);
-      try {
+      await whileCordoned(context, [LAST], async () => {
         await kubernetes.apply(raftCluster(cluster, { replicas: 3 }));
         await waitReady(context, cluster, PATIENCE_MS);
-      } finally {
-        await kubernetes.kubectl(["uncordon", LAST]);
-      }
+      });
     });
     const pods = await podsOf(context, cluster);
     const crowded = pods.filter((pod) => pods.some((o) => o !== pod && o.machine === pod.machine));
