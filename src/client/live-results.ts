@@ -4,7 +4,7 @@ import { Backoff } from "../utils/backoff.ts";
 import { WakeUp } from "../utils/wake-up.ts";
 import { CallLimits } from "./call-limits.ts";
 import { RaftClientError } from "./client-error.ts";
-import type { MemberChannel, MemberStream } from "./environment.ts";
+import type { MemberChannel } from "./environment.ts";
 import type { MemberConnection } from "./member-connection.ts";
 import { type Members, NoMemberError } from "./members.ts";
 import { progressAfter } from "./requests.ts";
@@ -85,11 +85,18 @@ export class LiveResults {
     const members = this.#members;
     const backoff = new Backoff({ baseMs: 20, maxMs: 1000 }, members.environment);
     let progress = NO_PROGRESS;
+    // The channel is kept between attempts, so that a retry at the same member needs no handshake.
+    let shared: SharedChannel | null = null;
+    using _holding = { [Symbol.dispose]: () => this.#release(shared) };
     for (;;) {
       let connection: MemberConnection | null = null;
       try {
         connection = await limits.within(members.connection());
-        await this.#listen(connection.address, {
+        if (shared === null || shared.address !== connection.address) {
+          this.#release(shared);
+          shared = this.#hold(connection.address);
+        }
+        await shared.channel.listen({
           method: CLIENT.LiveQuery,
           request: { data },
           signal: limits.signal,
@@ -106,33 +113,39 @@ export class LiveResults {
         } else if (connection !== null && isCallError(error) && !limits.signal.aborted) {
           box.lastFailure = error.details;
           progress = progressAfter(error, { kind: "query", before: progress });
-          members.leave(connection);
+          members.leave(connection, error);
         } else {
           throw error;
         }
+      }
+      // A channel that has lost its connection would wait for its own backoff before it reconnects.
+      if (shared?.channel.isReady === false) {
+        this.#release(shared);
+        shared = null;
       }
       await limits.pause(backoff.nextMs());
     }
   }
 
-  /** Uses a channel with room for one more stream, which is closed when its last stream ends. */
-  async #listen<Request, Response>(
-    address: string,
-    call: MemberStream<Request, Response>,
-  ): Promise<void> {
+  /** Reserves room for one more stream on a channel, and opens a channel if none has room. */
+  #hold(address: string): SharedChannel {
     const shared = [...this.#channels].find(
       (one) => one.address === address && one.streams < CHANNEL_STREAMS_MAX,
     ) ?? { address, channel: this.#members.environment.open(address), streams: 0 };
     this.#channels.add(shared);
     shared.streams += 1;
-    try {
-      await shared.channel.listen(call);
-    } finally {
-      shared.streams -= 1;
-      if (shared.streams === 0) {
-        this.#channels.delete(shared);
-        shared.channel.close();
-      }
+    return shared;
+  }
+
+  /** Gives up the room for one stream, and closes the channel if nobody else uses it. */
+  #release(shared: SharedChannel | null): void {
+    if (shared === null) {
+      return;
+    }
+    shared.streams -= 1;
+    if (shared.streams === 0) {
+      this.#channels.delete(shared);
+      shared.channel.close();
     }
   }
 }

@@ -1,5 +1,6 @@
 import { RPC_CODE } from "../grpc/rpc-error.ts";
-import { isCallError } from "../grpc/unary-client.ts";
+import { type CallError, isCallError } from "../grpc/unary-client.ts";
+import { Backoff, type BackoffOptions } from "../utils/backoff.ts";
 import { onSharedAbort } from "../utils/on-abort.ts";
 import { errorText } from "../utils/thrown.ts";
 import type { ClientEnvironment } from "./environment.ts";
@@ -7,6 +8,14 @@ import { MemberConnection, type MemberList } from "./member-connection.ts";
 
 /** A request triggers a refresh of the member list if the list is older than this. */
 const LIST_AGE_MAX_MS = 5000;
+/**
+ * While requests fail at one member after another, the client stays with each for longer. A search
+ * for another member connects to all of them, and without a leader every request fails at once. If
+ * each failure began a search, the handshakes could take the CPU time that an election needs.
+ */
+const STAY: BackoffOptions = { baseMs: 20, maxMs: 4000 };
+/** After this long with one member, the next failures count as a new outage. */
+const SETTLED_MS = 10_000;
 
 /** No member can be reached at the moment, so nothing was sent. */
 export class NoMemberError extends Error {
@@ -27,6 +36,9 @@ export class Members {
   readonly environment: ClientEnvironment;
   readonly #given: readonly string[];
   readonly #closed: AbortSignal;
+  readonly #stay: Backoff;
+  #foundMs = -Infinity;
+  #stayUntilMs = -Infinity;
   #learned: readonly string[] = [];
   #clusterId = "";
   #term = 0;
@@ -47,6 +59,7 @@ export class Members {
     this.#given = options.endpoints;
     this.environment = dependencies.environment;
     this.#closed = dependencies.closed;
+    this.#stay = new Backoff(STAY, dependencies.environment);
   }
 
   /**
@@ -95,9 +108,15 @@ export class Members {
 
   /**
    * Drops a connection on which a request failed, so that the next request tries another member.
+   * If the member only says that it is unavailable, as all do without a leader, the connection is
+   * kept until it is time for another search.
    */
-  leave(connection: MemberConnection): void {
-    if (connection === this.#current) {
+  leave(connection: MemberConnection, failure: CallError): void {
+    const isTooSoon =
+      failure.code === RPC_CODE.UNAVAILABLE &&
+      connection.isReady &&
+      this.environment.clock.now() < this.#stayUntilMs;
+    if (connection === this.#current && !isTooSoon) {
       this.#left = connection.address;
       this.#use(null);
     }
@@ -114,8 +133,19 @@ export class Members {
     const found = await this.#findAmong(others.length === 0 ? endpoints : others);
     this.#use(found.connection);
     this.#learn(found.list);
+    this.#planStay();
     void this.#followLeader(found);
     return found.connection;
+  }
+
+  #planStay(): void {
+    const nowMs = this.environment.clock.now();
+    if (nowMs - this.#foundMs >= SETTLED_MS) {
+      this.#stay.reset();
+    } else {
+      this.#stayUntilMs = nowMs + this.#stay.nextMs();
+    }
+    this.#foundMs = nowMs;
   }
 
   /**

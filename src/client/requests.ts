@@ -65,7 +65,7 @@ export async function send<Request, Response>(
         lastFailure = error.details;
         progress = progressAfter(error, { kind, before: progress });
         if (error.code !== RPC_CODE.RESOURCE_EXHAUSTED) {
-          members.leave(connection);
+          members.leave(connection, error);
         }
       } else {
         throw error;
