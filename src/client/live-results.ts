@@ -4,8 +4,7 @@ import { Backoff } from "../utils/backoff.ts";
 import { WakeUp } from "../utils/wake-up.ts";
 import { CallLimits } from "./call-limits.ts";
 import { RaftClientError } from "./client-error.ts";
-import type { MemberChannel } from "./environment.ts";
-import type { MemberConnection } from "./member-connection.ts";
+import { MemberConnection } from "./member-connection.ts";
 import { type Members, NoMemberError } from "./members.ts";
 import { progressAfter } from "./requests.ts";
 import { NO_PROGRESS } from "./verdict.ts";
@@ -17,8 +16,11 @@ import { NO_PROGRESS } from "./verdict.ts";
 const CHANNEL_STREAMS_MAX = 500;
 
 interface SharedChannel {
-  readonly address: string;
-  readonly channel: MemberChannel;
+  readonly connection: MemberConnection;
+  /** Is aborted when no live query uses the channel any more. */
+  readonly unused: AbortController;
+  /** The attempt to connect that is in progress, for which all of its live queries wait. */
+  connecting: Promise<unknown> | null;
   streams: number;
 }
 
@@ -92,11 +94,14 @@ export class LiveResults {
       let connection: MemberConnection | null = null;
       try {
         connection = await limits.within(members.connection());
-        if (shared === null || shared.address !== connection.address) {
+        if (shared === null || shared.connection.address !== connection.address) {
           this.#release(shared);
           shared = this.#hold(connection.address);
         }
-        await shared.channel.listen({
+        if (!shared.connection.isReady) {
+          await limits.within(connectChannel(shared));
+        }
+        await shared.connection.listen({
           method: CLIENT.LiveQuery,
           request: { data },
           signal: limits.signal,
@@ -119,7 +124,7 @@ export class LiveResults {
         }
       }
       // A channel that has lost its connection would wait for its own backoff before it reconnects.
-      if (shared?.channel.isReady === false) {
+      if (shared?.connection.isReady === false) {
         this.#release(shared);
         shared = null;
       }
@@ -130,8 +135,13 @@ export class LiveResults {
   /** Reserves room for one more stream on a channel, and opens a channel if none has room. */
   #hold(address: string): SharedChannel {
     const shared = [...this.#channels].find(
-      (one) => one.address === address && one.streams < CHANNEL_STREAMS_MAX,
-    ) ?? { address, channel: this.#members.environment.open(address), streams: 0 };
+      (one) => one.connection.address === address && one.streams < CHANNEL_STREAMS_MAX,
+    ) ?? {
+      connection: new MemberConnection(address, this.#members.environment),
+      unused: new AbortController(),
+      connecting: null,
+      streams: 0,
+    };
     this.#channels.add(shared);
     shared.streams += 1;
     return shared;
@@ -145,9 +155,21 @@ export class LiveResults {
     shared.streams -= 1;
     if (shared.streams === 0) {
       this.#channels.delete(shared);
-      shared.channel.close();
+      shared.unused.abort();
+      shared.connection[Symbol.dispose]();
     }
   }
+}
+
+/**
+ * Connects with a call that has a deadline. The kernel accepts connections for a frozen member, so
+ * a stream alone would wait for ever for the handshake.
+ */
+function connectChannel(shared: SharedChannel): Promise<unknown> {
+  shared.connecting ??= shared.connection.members(shared.unused.signal).finally(() => {
+    shared.connecting = null;
+  });
+  return shared.connecting;
 }
 
 function timedOut(timeoutMs: number, { lastFailure }: Mailbox): RaftClientError {

@@ -2,7 +2,7 @@ import { CLIENT } from "../gen/methods.ts";
 import type { raft } from "../gen/proto.js";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { isCallError } from "../grpc/unary-client.ts";
-import type { ClientEnvironment, MemberCall, MemberChannel } from "./environment.ts";
+import type { ClientEnvironment, MemberCall, MemberChannel, MemberStream } from "./environment.ts";
 
 /**
  * The timeout for asking a member for the member list. It is needed because a machine that is gone
@@ -45,6 +45,14 @@ export class MemberConnection implements Disposable {
       this.#requests -= 1;
       this.#closeIfLeft();
     }
+  }
+
+  /**
+   * Receives a stream from this member until it ends. It has no deadline, so the connection should
+   * be ready: only an established connection notices that its member has stopped.
+   */
+  async listen<Request, Response>(call: MemberStream<Request, Response>): Promise<void> {
+    await this.#channel.listen(call);
   }
 
   /**

@@ -1,6 +1,7 @@
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { type CallError, isCallError } from "../grpc/unary-client.ts";
 import { Backoff, type BackoffOptions } from "../utils/backoff.ts";
+import { createDeferred } from "../utils/deferred.ts";
 import { onSharedAbort } from "../utils/on-abort.ts";
 import { errorText } from "../utils/thrown.ts";
 import type { ClientEnvironment } from "./environment.ts";
@@ -16,6 +17,11 @@ const LIST_AGE_MAX_MS = 5000;
 const STAY: BackoffOptions = { baseMs: 20, maxMs: 4000 };
 /** After this long with one member, the next failures count as a new outage. */
 const SETTLED_MS = 10_000;
+/**
+ * If the first member to respond knows no leader, a search waits this long for one that does. A
+ * frozen member would otherwise hold up all requests until long after the election.
+ */
+const OTHER_ANSWERS_MS = 500;
 
 /** No member can be reached at the moment, so nothing was sent. */
 export class NoMemberError extends Error {
@@ -149,14 +155,17 @@ export class Members {
   }
 
   /**
-   * Asks all addresses in parallel. Picks the first member that knows a leader or, if none does,
-   * the first member that responded.
+   * Asks all addresses in parallel. Picks the first member that knows a leader or, if none does
+   * in time, the first member that responded.
    */
   async #findAmong(addresses: readonly string[]): Promise<Found> {
     const connections = addresses.map((address) => this.#open(address));
     const answers = connections.map((connection) => this.#ask(connection));
     let found: Found | null = null;
     try {
+      const first = await Promise.any(answers);
+      const overdue = createDeferred<Found>();
+      using _timer = this.environment.clock.after(OTHER_ANSWERS_MS, () => overdue.resolve(first));
       const leading = answers.map(async (answer) => {
         const one = await answer;
         if (one.list?.leaderId === 0) {
@@ -164,7 +173,7 @@ export class Members {
         }
         return one;
       });
-      found = await Promise.any(leading).catch(() => Promise.any(answers));
+      found = await Promise.race([Promise.any(leading).catch(() => first), overdue.promise]);
       return found;
     } catch (error) {
       // A member that refuses the credentials is used all the same, so that the request fails with

@@ -3,7 +3,7 @@ import { Metadata } from "@grpc/grpc-js";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { NOT_DONE_TRAILER } from "../../../src/api/status.ts";
 import { checkConnectOptions } from "../../../src/client/connect.ts";
-import type { MemberChannel } from "../../../src/client/environment.ts";
+import type { MemberCall, MemberChannel, MemberStream } from "../../../src/client/environment.ts";
 import { MemberClient } from "../../../src/client/member-client.ts";
 import { CLIENT } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
@@ -27,6 +27,8 @@ class Outage {
   /** The code with which each member refuses requests. A member that is not listed serves. */
   readonly refusals = new Map<string, number>(ADDRESSES.map((one) => [one, RPC_CODE.UNAVAILABLE]));
   readonly channels: { readonly address: string; isReady: boolean; isClosed: boolean }[] = [];
+  /** These members answer nothing on a new connection. */
+  readonly frozen = new Set<string>();
   /** The address that received the last request. */
   asked = "";
 
@@ -75,7 +77,8 @@ class Outage {
   }
 
   #open(address: string): MemberChannel {
-    const state = { address, isReady: true, isClosed: false };
+    const state = { address, isReady: !this.frozen.has(address), isClosed: false };
+    const isFrozen = !state.isReady;
     this.channels.push(state);
     const serve = (): void => {
       this.asked = address;
@@ -88,8 +91,14 @@ class Outage {
       get isReady() {
         return state.isReady;
       },
-      call: async <Response>({ method }: { readonly method: { readonly path: string } }) => {
+      call: async <Request, Response>({ method, deadlineMs }: MemberCall<Request, Response>) => {
         await Promise.resolve();
+        if (isFrozen) {
+          await new Promise<void>((resolve) => {
+            this.#clock.after(deadlineMs - this.#clock.now(), resolve);
+          });
+          throw refusal(RPC_CODE.DEADLINE_EXCEEDED);
+        }
         if (method.path === CLIENT.Members.path) {
           const leaderId = this.refusals.has(address) ? 0 : 1;
           return new raft.v1.MembersResponse({ leaderId }) as Response;
@@ -97,9 +106,10 @@ class Outage {
         serve();
         return { result: Buffer.from(address) } as Response;
       },
-      listen: async () => {
-        await Promise.resolve();
+      listen: async <Request, Response>({ onResponse }: MemberStream<Request, Response>) => {
+        await (isFrozen ? new Promise(() => undefined) : Promise.resolve());
         serve();
+        onResponse({ result: Buffer.from(address) } as Response);
       },
       close: () => {
         state.isClosed = true;
@@ -161,6 +171,30 @@ describe("a client whose cluster has no leader", () => {
     }
 
     expect(await outage.timeOf(query)).toBeLessThanOrEqual(600);
+  });
+
+  it("does not wait for a frozen member once the others have elected a leader", async () => {
+    const outage = new Outage();
+    outage.frozen.add("e:1");
+    const query = outage.client.query("q");
+    await outage.pass(100);
+
+    outage.refusals.clear();
+
+    expect(await outage.timeOf(query)).toBeLessThanOrEqual(500);
+  });
+
+  it("moves a live query that connects to a member that has just frozen", async () => {
+    const outage = new Outage();
+    outage.refusals.clear();
+    await outage.timeOf(outage.client.query("q"));
+    const frozen = outage.asked;
+    outage.frozen.add(frozen);
+
+    const first = outage.client.watch("q").next();
+
+    expect(await outage.timeOf(first)).toBeLessThanOrEqual(5100);
+    expect(ADDRESSES.filter((one) => one !== frozen)).toContain(String((await first).value));
   });
 
   it("moves quickly again once it has been served for a while", async () => {
