@@ -21,6 +21,8 @@ import { note } from "../../support/note.ts";
 const DETACHED = ["--detach", "--timeout", "600"] as const;
 const COUNTER = fileURLToPath(new URL("../../../samples/counter/counter.js", import.meta.url));
 const PEERS = "  tls:\n    peers:\n      enabled: true\n";
+/** For checks that start a process. */
+const SELDOM = { everyMs: 1000 };
 const signal = new AbortController().signal;
 
 async function up(raftctl: RaftctlProcess, ...more: readonly string[]): Promise<string> {
@@ -95,7 +97,18 @@ fullOnly?.it(
     });
     await progress();
 
+    // A lost CA stays trusted until the owner says that the clients have the new one.
     await rm(join(raftctl.root, "default/it/authority"));
+    await eventually(async () => {
+      expect(JSON.parse(await raftctl.succeed("rotate", "--json"))).toMatchObject({
+        rotation: { phase: "WaitingForClients" },
+      });
+    }, SELDOM);
+    expect(await loaded(raftctl, "ca.crt")).toContain(root);
+    expect(await loaded(raftctl, "ca.crt")).toHaveLength(2);
+    await progress();
+
+    await raftctl.succeed("rotate", "--continue");
     await eventually(async () => {
       const [renewed, ...others] = await loaded(raftctl, "ca.crt");
       expect(renewed).not.toBe(root);
