@@ -9,6 +9,7 @@ import { mountSmallDisk } from "../chaos/small-disk.ts";
 import { retried, Scene } from "../mirror/scene.ts";
 import { GROUP_IDS, type Member, type Product, startCluster } from "./clusters.ts";
 import { type FaultName, FAULTS, markConnections, prepareNetwork } from "./faults.ts";
+import { followMainThread } from "./main-thread.ts";
 import { type Observations, type Outcome, summarize } from "./outcome.ts";
 
 export interface Trial {
@@ -32,6 +33,7 @@ const AFTERMATH_MS = 3000;
 const VOLUMES_MIB = 8192;
 const PROBE_EVERY_MS = 200;
 const PROBE_TIMEOUT_MS = 2000;
+const SAMPLE_EVERY_MS = 1000;
 
 /** Starts a cluster and its clients, and gives one member the fault for a while. */
 export async function runTrial(trial: Trial, files: TrialFiles): Promise<Outcome> {
@@ -45,6 +47,11 @@ export async function runTrial(trial: Trial, files: TrialFiles): Promise<Outcome
   scene.defer(() =>
     writeFile(files.log, [...notes, ...members.map(({ log }) => log())].join("\n")),
   );
+  for (const { pid } of members) {
+    const describe = followMainThread(pid);
+    const timer = setInterval(() => note(`process ${pid} ${describe()}`), SAMPLE_EVERY_MS);
+    scene.defer(() => clearInterval(timer));
+  }
 
   const finishClients = await startClients(files.client, members);
   const leader = await findLeader(members);

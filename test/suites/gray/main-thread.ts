@@ -1,0 +1,54 @@
+import { readFileSync } from "node:fs";
+import { errorText } from "../../../src/utils/thrown.ts";
+
+const NS_PER_MS = 1_000_000;
+const MAJOR_FAULTS_FIELD = 9;
+
+/** The totals are counted from the start of the thread. */
+interface Sample {
+  readonly state: string;
+  readonly kernelFunction: string;
+  readonly runningMs: number;
+  readonly runnableMs: number;
+  readonly majorFaults: number;
+}
+
+function readSample(pid: number): Sample {
+  const read = (name: string): string => readFileSync(`/proc/${pid}/task/${pid}/${name}`, "utf8");
+  // The program's name may contain spaces and parentheses, so the fields are counted from its end.
+  const stat = read("stat");
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  const [runningNs, runnableNs] = read("schedstat").split(" ");
+  return {
+    state: fields[0] ?? "?",
+    kernelFunction: read("wchan"),
+    runningMs: Math.round(Number(runningNs) / NS_PER_MS),
+    runnableMs: Math.round(Number(runnableNs) / NS_PER_MS),
+    majorFaults: Number(fields[MAJOR_FAULTS_FIELD]),
+  };
+}
+
+/**
+ * Returns a function that says what the main thread of a process has done since the last call. If
+ * a member stands still, this shows whether it computed, got no processor or waited in the kernel.
+ */
+export function followMainThread(pid: number): () => string {
+  let before = readSample(pid);
+  return () => {
+    let now: Sample;
+    try {
+      now = readSample(pid);
+    } catch (error) {
+      // The process has ended, which the trial reports by itself.
+      return `cannot be read: ${errorText(error)}`;
+    }
+    const text = [
+      `ran ${now.runningMs - before.runningMs} ms`,
+      `waited ${now.runnableMs - before.runnableMs} ms for a processor`,
+      `had ${now.majorFaults - before.majorFaults} major page faults`,
+      `is in state ${now.state}${now.kernelFunction === "0" ? "" : ` in ${now.kernelFunction}`}`,
+    ].join(", ");
+    before = now;
+    return text;
+  };
+}
