@@ -123,7 +123,8 @@ export interface RaftConfig {
   /**
    * Followers do not acknowledge an append that only carries a new commit index. Default true; etcd
    * and raft-rs acknowledge every append. When true, a lost acknowledgement of entries is noticed
-   * only with the next entry or the next heartbeat.
+   * only with the next entry or the next heartbeat, and a leader repeats an unanswered probe at
+   * most once for each heartbeat interval.
    */
   readonly quietCommits: boolean;
   /**

@@ -454,20 +454,29 @@ function receiveHeartbeatResponse(
   { role, progress, message }: Answered<MessageOf<"heartbeatResponse">>,
 ): void {
   progress.recentActive = true;
-  progress.resume();
-  // After a heartbeat response, send an append if the peer lacks entries. Also send one to a peer
-  // that has all entries but is still in the probe state, because only its response to an append
-  // ends that state.
-  const isSpared =
-    raft.config.quietCommits && progress.isAsked && progress.state.name === "replicate";
-  if ((progress.match < raft.log.lastIndex() && !isSpared) || progress.state.name === "probe") {
-    progress.isAsked = true;
-    sendAppend(raft, message.from, progress);
-  }
+  askForPosition(raft, message.from, progress);
   const sequence = decodeReadSequence(message.context);
   if (sequence > progress.ackedRead && sequence <= raft.readSequence) {
     progress.ackedRead = sequence;
     releaseConfirmedReads(raft, role);
+  }
+}
+
+/** Sends an append to a peer that has responded to a heartbeat, in case earlier ones were lost. */
+function askForPosition(raft: Raft, to: NodeId, progress: Progress): void {
+  const isAsked = raft.config.quietCommits && progress.isAsked;
+  const isProbed = progress.state.name === "probe";
+  // A peer that returns from a pause responds to all the heartbeats that it has missed. Each probe
+  // can carry `maxAppendBytes`, so one for each response would stall the leader.
+  if (isAsked && isProbed && progress.isPaused()) {
+    return;
+  }
+  progress.resume();
+  // A peer that is probed gets an append even if it has all entries, because only its response to
+  // an append ends that state.
+  if (isProbed || (progress.match < raft.log.lastIndex() && !isAsked)) {
+    progress.isAsked = true;
+    sendAppend(raft, to, progress);
   }
 }
 

@@ -109,7 +109,7 @@ export class Progress {
   /**
    * True if an append has asked this peer for its position since the last regular heartbeat. Once
    * is enough to notice a lost message, and would otherwise be repeated for every linearizable
-   * read.
+   * read, and for every heartbeat that the peer responds to late.
    */
   isAsked = false;
   /**

@@ -186,10 +186,10 @@ mutants:
     edits:
       - file: src/raft/leader.ts
         before: |-
-          progress.recentActive = true;
-            progress.resume();
+          progress.resume();
+            // A peer that is probed
         after: |-
-          progress.recentActive = true;
+          // A peer that is probed
   - name: failed-snapshot-not-given-up
     group: core
     rule: "a snapshot that did not arrive is given up, or its peer is sent nothing any more"
