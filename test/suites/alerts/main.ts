@@ -47,6 +47,9 @@ const RULE_TESTS = [
   "gray-rules",
 ].map((name) => join(import.meta.dirname, `${name}.test.yaml`));
 
+/** Each track has its own cluster. All of them together would starve each other on two cores. */
+const TRACKS_AT_ONCE = 3;
+
 interface Downloads {
   readonly mixin: EtcdMixin | null;
   readonly s3Program: string | null;
@@ -95,13 +98,15 @@ async function main(only: string, { mixin, s3Program }: Downloads): Promise<void
     const scene = new Scene({ prometheus, jobs, rules });
     /** Faults of the same subject one by one, the others side by side. */
     const runAll = async (tracks: readonly (readonly Fault[])[]): Promise<void> => {
-      await Promise.all(
-        tracks.map(async (faults) => {
+      const queue = tracks.values();
+      const work = async (): Promise<void> => {
+        for (const faults of queue) {
           for (const { name, run } of faults.filter((fault) => fault.name.includes(only))) {
             await check(name, () => run(scene));
           }
-        }),
-      );
+        }
+      };
+      await Promise.all(Array.from({ length: TRACKS_AT_ONCE }, work));
     };
     await scene.follow("demo", demo);
     const ofClusters = [

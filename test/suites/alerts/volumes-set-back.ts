@@ -30,7 +30,11 @@ export const VOLUMES_SET_BACK: Fault = {
     await copied.put(1, "other", "by the majority");
     await copied.start(3);
     await scene.follow("copied", copied);
-    await scene.expectAlerts("copied", { ours: ["RaftMemberDiverged", "RaftMemberDown"] });
+    await scene.expectAlerts("copied", {
+      ours: ["RaftMemberDiverged", "RaftMemberDown", "RaftMemberBehind"],
+      // Without more writes, the number of elections would decide whether the member is behind.
+      sustain: () => copied.put(1, "other", "by the majority"),
+    });
   },
 };
 
