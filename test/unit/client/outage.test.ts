@@ -29,6 +29,8 @@ class Outage {
   readonly channels: { readonly address: string; isReady: boolean; isClosed: boolean }[] = [];
   /** These members answer nothing on a new connection. */
   readonly frozen = new Set<string>();
+  /** The connection to these members breaks while they handle a request. */
+  readonly breaking = new Set<string>();
   /** The address that received the last request. */
   asked = "";
 
@@ -82,6 +84,7 @@ class Outage {
     this.channels.push(state);
     const serve = (): void => {
       this.asked = address;
+      state.isReady &&= !this.breaking.has(address);
       const code = this.refusals.get(address);
       if (code !== undefined) {
         throw refusal(code);
@@ -171,6 +174,20 @@ describe("a client whose cluster has no leader", () => {
     }
 
     expect(await outage.timeOf(query)).toBeLessThanOrEqual(600);
+  });
+
+  it("searches among the other members if a connection breaks during a request", async () => {
+    const outage = new Outage();
+    const { query } = await outage.lastLong();
+    const broken = outage.asked;
+    const before = outage.channels.length;
+
+    outage.endElsewhere(RPC_CODE.UNAVAILABLE);
+    outage.breaking.add(broken);
+    await outage.timeOf(query);
+
+    const dialed = outage.channels.slice(before).map(({ address }) => address);
+    expect(dialed.toSorted()).toEqual(ADDRESSES.filter((one) => one !== broken));
   });
 
   it("does not wait for a frozen member once the others have elected a leader", async () => {
