@@ -32,6 +32,8 @@ export interface PromoteResult {
 
 /** A process of `raftctl mirror`, and the commands that a user runs for it. */
 export class RunningMirror {
+  /** Each new count of copied keys is progress, so a large copy gets as much time as it needs. */
+  readonly #copyMessages = new Set<string>();
   readonly #scene: Scene;
   readonly #spec: MirrorSpec;
   readonly #name: string;
@@ -74,10 +76,14 @@ export class RunningMirror {
       this.#checkRuns();
       status =
         this.#url === null ? null : ((await (await fetch(this.#url)).json()) as MirrorStatus);
+      if (status?.reason === "Copying") {
+        this.#copyMessages.add(status.message);
+      }
       return isDeepStrictEqual({ ...status, ...expected }, status) ? status : null;
     };
     return await poll(`the mirror reports ${JSON.stringify(expected)}`, ask, {
       everyMs: 100,
+      progress: () => this.#copyMessages.size,
       explain: () => `, but it reports ${JSON.stringify(status)}`,
     });
   }
@@ -87,7 +93,10 @@ export class RunningMirror {
     const nowMs = Date.now();
     const ask = async (): Promise<boolean> =>
       Date.parse((await this.until({ reason: "Following" })).caughtUpAt ?? "") > nowMs;
-    await poll("the mirror has caught up", ask, { everyMs: 100 });
+    await poll("the mirror has caught up", ask, {
+      everyMs: 100,
+      progress: () => this.#copyMessages.size,
+    });
   }
 
   /** Runs `raftctl promote` once. Returns null if it has found no mirror at work. */
