@@ -185,11 +185,8 @@ mutants:
     killedBy: sim
     edits:
       - file: src/raft/leader.ts
-        before: |-
-          progress.resume();
-            // A peer that is probed
-        after: |-
-          // A peer that is probed
+        before: "return;\n  }\n  progress.resume();"
+        after: "return;\n  }"
   - name: failed-snapshot-not-given-up
     group: core
     rule: "a snapshot that did not arrive is given up, or its peer is sent nothing any more"
