@@ -9,6 +9,8 @@ import { report, type Scene } from "./scene.ts";
 /** These refusals only mean that the machine is busy. */
 const TOO_SLOW = /were not copied within|faster than the mirror can follow/;
 const NO_MIRROR_AT_WORK = 69;
+/** Matches a progress note such as "wrote 10 of 20 changes". */
+const COUNT = /(\w+) (\d+) of \d+/g;
 
 export interface MirrorSpec {
   readonly name?: string;
@@ -32,8 +34,8 @@ export interface PromoteResult {
 
 /** A process of `raftctl mirror`, and the commands that a user runs for it. */
 export class RunningMirror {
-  /** Each new count of copied keys is progress, so a large copy gets as much time as it needs. */
-  readonly #copyMessages = new Set<string>();
+  /** For each verb of the progress notes, the highest count so far. */
+  readonly #counts = new Map<string, number>();
   readonly #scene: Scene;
   readonly #spec: MirrorSpec;
   readonly #name: string;
@@ -76,14 +78,12 @@ export class RunningMirror {
       this.#checkRuns();
       status =
         this.#url === null ? null : ((await (await fetch(this.#url)).json()) as MirrorStatus);
-      if (status?.reason === "Copying") {
-        this.#copyMessages.add(status.message);
-      }
+      this.#noteCounts(status?.message ?? "");
       return isDeepStrictEqual({ ...status, ...expected }, status) ? status : null;
     };
     return await poll(`the mirror reports ${JSON.stringify(expected)}`, ask, {
       everyMs: 100,
-      progress: () => this.#copyMessages.size,
+      progress: () => this.#progress(),
       explain: () => `, but it reports ${JSON.stringify(status)}`,
     });
   }
@@ -95,13 +95,15 @@ export class RunningMirror {
       Date.parse((await this.until({ reason: "Following" })).caughtUpAt ?? "") > nowMs;
     await poll("the mirror has caught up", ask, {
       everyMs: 100,
-      progress: () => this.#copyMessages.size,
+      progress: () => this.#progress(),
     });
   }
 
   /** Runs `raftctl promote` once. Returns null if it has found no mirror at work. */
   async #askOnce(...args: readonly string[]): Promise<PromoteResult | null> {
-    const { code, stdout, stderr } = await this.#run("promote", ["--yes", ...args]).finished;
+    const { child, finished } = this.#run("promote", ["--yes", ...args]);
+    child.stderr?.on("data", (text: string) => this.#noteCounts(text));
+    const { code, stdout, stderr } = await finished;
     if (code === NO_MIRROR_AT_WORK) {
       return null;
     }
@@ -113,20 +115,32 @@ export class RunningMirror {
 
   /** Runs `raftctl promote` until its result does not depend on the machine's speed. */
   async ask(...args: readonly string[]): Promise<PromoteResult> {
-    return await poll("the mirror responds in time", async () => {
+    const ask = async (): Promise<PromoteResult | null> => {
       const result = await this.#askOnce(...args);
       if (result === null || (result.outcome === "refused" && TOO_SLOW.test(result.message))) {
         report(`asking again: ${result?.message ?? "no mirror was at work"}`);
         return null;
       }
       return result;
-    });
+    };
+    return await poll("the mirror responds in time", ask, { progress: () => this.#progress() });
   }
 
   async promote(...args: readonly string[]): Promise<PromoteResult> {
     const result = await this.ask(...args);
     assert.equal(result.outcome, "promoted", result.message);
     return result;
+  }
+
+  #noteCounts(notes: string): void {
+    for (const [, verb = "", count] of notes.matchAll(COUNT)) {
+      this.#counts.set(verb, Math.max(Number(count), this.#counts.get(verb) ?? 0));
+    }
+  }
+
+  /** Grows while a copy or a comparison advances, but not while it repeats earlier work. */
+  #progress(): number {
+    return [...this.#counts.values()].reduce((sum, count) => sum + count, 0);
   }
 
   #checkRuns(): void {
