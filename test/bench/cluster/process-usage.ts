@@ -3,6 +3,13 @@ import { existsSync, readFileSync } from "node:fs";
 /** USER_HZ, which is 100 on every Linux that Node.js runs on. */
 const CLOCK_TICKS_PER_SECOND = 100;
 
+/** Returns the fields of a `stat` file in /proc that follow the program's name. */
+export function statFields(path: string): readonly string[] {
+  const stat = readFileSync(path, "utf8");
+  // The name is in parentheses, and may itself contain spaces and parentheses.
+  return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+}
+
 /**
  * CPU time of a process, all its threads, in seconds; null where the machine is no Linux or the
  * process is gone.
@@ -12,9 +19,7 @@ export function cpuSeconds(pid: number): number | null {
   if (!existsSync(path)) {
     return null;
   }
-  // The program's name may hold spaces and brackets: fields are counted from its closing one.
-  const stat = readFileSync(path, "utf8");
-  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  const fields = statFields(path);
   return (Number(fields[11]) + Number(fields[12])) / CLOCK_TICKS_PER_SECOND;
 }
 

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { errorText } from "../../../src/utils/thrown.ts";
+import { statFields } from "../../bench/cluster/process-usage.ts";
 
 const NS_PER_MS = 1_000_000;
 const MAJOR_FAULTS_FIELD = 9;
@@ -14,10 +15,9 @@ interface Sample {
 }
 
 function readSample(pid: number): Sample {
-  const read = (name: string): string => readFileSync(`/proc/${pid}/task/${pid}/${name}`, "utf8");
-  // The program's name may contain spaces and parentheses, so the fields are counted from its end.
-  const stat = read("stat");
-  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  const thread = `/proc/${pid}/task/${pid}`;
+  const read = (name: string): string => readFileSync(`${thread}/${name}`, "utf8");
+  const fields = statFields(`${thread}/stat`);
   const [runningNs, runnableNs] = read("schedstat").split(" ");
   return {
     state: fields[0] ?? "?",
