@@ -1,6 +1,7 @@
 /** Measures what a user of Kubernetes sees: a real kube-apiserver on each store. */
 import { randomBytes } from "node:crypto";
 import { createInterface } from "node:readline";
+import { inParallel, numbersBelow } from "../../support/in-parallel.ts";
 import { findKubeApiServer, KubeApiServer } from "../../support/kube-apiserver.ts";
 import { poll } from "../../support/poll.ts";
 import { formatFigures } from "./figures.ts";
@@ -94,26 +95,22 @@ async function exercise(
     const sentMs = Number(/"sentMs":"([\d.]+)"/.exec(line)?.[1]);
     latencies.watch.push(performance.now() - sentMs);
   });
-  let next = 0;
-  const work = async (): Promise<void> => {
-    for (let number = next++; number < objects; number = next++) {
-      const name = `${prefix}-${number}`;
-      const object = (): object => ({
-        metadata: { name, labels: { run: prefix } },
-        data: {
-          sentMs: `${performance.now()}`,
-          text: randomBytes(RANDOM_BYTES).toString("base64"),
-        },
-      });
-      await timed("create", "POST", PATH, object());
-      await timed("get", "GET", `${PATH}/${name}`);
-      await timed("update", "PUT", `${PATH}/${name}`, object());
-      if (number % OBJECTS_PER_LIST === 0) {
-        await timed("list", "GET", `${PATH}?limit=100`);
-      }
+  await inParallel(numbersBelow(objects), CLIENTS, async (number) => {
+    const name = `${prefix}-${number}`;
+    const object = (): object => ({
+      metadata: { name, labels: { run: prefix } },
+      data: {
+        sentMs: `${performance.now()}`,
+        text: randomBytes(RANDOM_BYTES).toString("base64"),
+      },
+    });
+    await timed("create", "POST", PATH, object());
+    await timed("get", "GET", `${PATH}/${name}`);
+    await timed("update", "PUT", `${PATH}/${name}`, object());
+    if (number % OBJECTS_PER_LIST === 0) {
+      await timed("list", "GET", `${PATH}?limit=100`);
     }
-  };
-  await Promise.all(Array.from({ length: CLIENTS }, work));
+  });
   await poll("the watch has shown all changes", () => latencies.watch.length >= 2 * objects);
   lines.close();
   events.destroy();

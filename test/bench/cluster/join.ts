@@ -8,6 +8,7 @@ import {
 import { setTimeout as sleep } from "node:timers/promises";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { messagePrefix } from "../../../src/grpc/grpc-wire.ts";
+import { inParallel, numbersBelow } from "../../support/in-parallel.ts";
 import { authorityOf, connect, TLS_SCHEME } from "./endpoint.ts";
 import { formatFigures } from "./figures.ts";
 import { cpuSeconds, memoryMib, writtenBytes } from "./process-usage.ts";
@@ -121,18 +122,12 @@ async function countKeys({ endpoint }: SubjectMember): Promise<number | null> {
 /** Writes about `megabytes` of values, and returns the number of keys. */
 export async function fill(connection: ClientHttp2Session, megabytes: number): Promise<number> {
   const keys = Math.ceil((megabytes * MEGABYTE) / VALUE_BYTES_MEAN);
-  let next = 0;
-  const write = async (): Promise<void> => {
-    while (next < keys) {
-      const number = next;
-      next += 1;
-      // Keys are not written in their order, and values cannot be compressed.
-      const key = `join/${(number * 7919) % 1000}/${number}`;
-      const value = randomBytes(VALUE_BYTES_MIN + ((number * 7919) % VALUE_BYTES_SPREAD));
-      await put(connection, { key, value });
-    }
-  };
-  await Promise.all(Array.from({ length: WRITERS }, write));
+  await inParallel(numbersBelow(keys), WRITERS, async (number) => {
+    // Keys are not written in their order, and values cannot be compressed.
+    const key = `join/${(number * 7919) % 1000}/${number}`;
+    const value = randomBytes(VALUE_BYTES_MIN + ((number * 7919) % VALUE_BYTES_SPREAD));
+    await put(connection, { key, value });
+  });
   return keys;
 }
 

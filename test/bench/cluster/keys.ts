@@ -1,5 +1,6 @@
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import type { H2Connection } from "../../support/h2-client.ts";
+import { inParallel, numbersBelow } from "../../support/in-parallel.ts";
 import { connect } from "./endpoint.ts";
 import { formatFigures } from "./figures.ts";
 import { memoryMib } from "./process-usage.ts";
@@ -93,22 +94,17 @@ export function formatKeys(subjects: readonly KeyFigures[], count: number): stri
 }
 
 async function writeAll(connection: H2Connection, count: number): Promise<void> {
-  let next = 0;
-  const write = async (): Promise<void> => {
-    while (next < count) {
-      const from = next;
-      next = Math.min(count, from + KEYS_PER_TRANSACTION);
-      const success = Array.from({ length: next - from }, (_, at) => ({
-        requestPut: { key: keyOf(from + at), value: Buffer.alloc(100, 0x76) },
-      }));
-      const bytes = pb.TxnRequest.encode({ success }).finish();
-      const { message } = await connection.unary("/etcdserverpb.KV/Txn", bytes);
-      if (message === null || !pb.TxnResponse.decode(message).succeeded) {
-        throw new Error(`a transaction of ${next - from} puts failed`);
-      }
+  await inParallel(numbersBelow(count, KEYS_PER_TRANSACTION), WRITERS, async (from) => {
+    const length = Math.min(KEYS_PER_TRANSACTION, count - from);
+    const success = Array.from({ length }, (_, at) => ({
+      requestPut: { key: keyOf(from + at), value: Buffer.alloc(100, 0x76) },
+    }));
+    const bytes = pb.TxnRequest.encode({ success }).finish();
+    const { message } = await connection.unary("/etcdserverpb.KV/Txn", bytes);
+    if (message === null || !pb.TxnResponse.decode(message).succeeded) {
+      throw new Error(`a transaction of ${length} puts failed`);
     }
-  };
-  await Promise.all(Array.from({ length: WRITERS }, write));
+  });
 }
 
 async function range(

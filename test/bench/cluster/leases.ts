@@ -1,5 +1,6 @@
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import type { H2Connection } from "../../support/h2-client.ts";
+import { inParallel, numbersBelow } from "../../support/in-parallel.ts";
 import { connect } from "./endpoint.ts";
 import { formatFigures } from "./figures.ts";
 import { memoryMib } from "./process-usage.ts";
@@ -41,7 +42,7 @@ export async function measureLeases(subject: Subject, count: number): Promise<Le
     await call("Lease/LeaseGrant", pb.LeaseGrantRequest, { ID: 1, TTL });
     const empty = memoryMib(pid)?.now ?? Number.NaN;
     const putMs = await timed(() =>
-      inParallel(count, async (number) => {
+      inParallel(numbersBelow(count), CLIENTS, async (number) => {
         const request = { key: keyOf(number), value: Buffer.alloc(100), lease: 1 };
         await call("KV/Put", pb.PutRequest, request);
       }),
@@ -55,13 +56,13 @@ export async function measureLeases(subject: Subject, count: number): Promise<Le
     const longestPutMs = await puts.stop();
     const before = memoryMib(pid)?.now ?? Number.NaN;
     const grantMs = await timed(() =>
-      inParallel(count, async (number) => {
+      inParallel(numbersBelow(count), CLIENTS, async (number) => {
         await call("Lease/LeaseGrant", pb.LeaseGrantRequest, { ID: number + 2, TTL });
       }),
     );
     const leasesMib = (memoryMib(pid)?.now ?? Number.NaN) - before;
     const keepAliveMs = await timed(() =>
-      inParallel(count, async (number) => {
+      inParallel(numbersBelow(count), CLIENTS, async (number) => {
         await call("Lease/LeaseKeepAlive", pb.LeaseKeepAliveRequest, { ID: number + 2 });
       }),
     );
@@ -143,17 +144,6 @@ class LongestPut {
       this.#longestMs = Math.max(this.#longestMs, tookMs);
     }
   }
-}
-
-async function inParallel(count: number, run: (number: number) => Promise<void>): Promise<void> {
-  let next = 0;
-  const client = async (): Promise<void> => {
-    while (next < count) {
-      next += 1;
-      await run(next - 1);
-    }
-  };
-  await Promise.all(Array.from({ length: CLIENTS }, client));
 }
 
 async function timed(run: () => Promise<void>): Promise<number> {

@@ -1,6 +1,7 @@
 import { credentials } from "@grpc/grpc-js";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import type { H2Connection } from "../../support/h2-client.ts";
+import { inParallel, numbersBelow } from "../../support/in-parallel.ts";
 import { WatchClient } from "../../support/watch-client.ts";
 import { authorityOf, connect, connectionAddress } from "./endpoint.ts";
 import { formatFigures } from "./figures.ts";
@@ -119,19 +120,14 @@ async function putAll(
   connection: H2Connection,
   puts: { readonly count: number; readonly keyOf: (number: number) => string },
 ): Promise<void> {
-  let next = 0;
-  const write = async (): Promise<void> => {
-    while (next < puts.count) {
-      next += 1;
-      const request = { key: Buffer.from(puts.keyOf(next - 1)), value: Buffer.alloc(100) };
-      const bytes = etcdserverpb.PutRequest.encode(request).finish();
-      const { message } = await connection.unary("/etcdserverpb.KV/Put", bytes);
-      if (message === null) {
-        throw new Error("a put failed");
-      }
+  await inParallel(numbersBelow(puts.count), WRITERS, async (number) => {
+    const request = { key: Buffer.from(puts.keyOf(number)), value: Buffer.alloc(100) };
+    const bytes = etcdserverpb.PutRequest.encode(request).finish();
+    const { message } = await connection.unary("/etcdserverpb.KV/Put", bytes);
+    if (message === null) {
+      throw new Error("a put failed");
     }
-  };
-  await Promise.all(Array.from({ length: WRITERS }, write));
+  });
 }
 
 async function timed(run: () => Promise<void>): Promise<number> {

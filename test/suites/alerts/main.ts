@@ -11,6 +11,7 @@ import { spawnSync } from "node:child_process";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { inParallel } from "../../support/in-parallel.ts";
 import { enterOwnNetwork } from "../../support/own-network.ts";
 import { setup } from "../../support/run-folder.ts";
 import { installS3Server } from "../../support/s3-server.ts";
@@ -97,17 +98,12 @@ async function main(only: string, { mixin, s3Program }: Downloads): Promise<void
   try {
     const scene = new Scene({ prometheus, jobs, rules });
     /** Faults of the same subject one by one, the others side by side. */
-    const runAll = async (tracks: readonly (readonly Fault[])[]): Promise<void> => {
-      const queue = tracks.values();
-      const work = async (): Promise<void> => {
-        for (const faults of queue) {
-          for (const { name, run } of faults.filter((fault) => fault.name.includes(only))) {
-            await check(name, () => run(scene));
-          }
+    const runAll = (tracks: readonly (readonly Fault[])[]): Promise<void> =>
+      inParallel(tracks, TRACKS_AT_ONCE, async (faults) => {
+        for (const { name, run } of faults.filter((fault) => fault.name.includes(only))) {
+          await check(name, () => run(scene));
         }
-      };
-      await Promise.all(Array.from({ length: TRACKS_AT_ONCE }, work));
-    };
+      });
     await scene.follow("demo", demo);
     const ofClusters = [
       wellCluster(operator, { prometheus, mixin }),

@@ -1,4 +1,5 @@
 import { KV } from "../../../src/gen/methods.ts";
+import { inParallel, numbersBelow } from "../../support/in-parallel.ts";
 import { SecretClient } from "../../support/secret-client.ts";
 import { type ClusterRef, waitReady } from "./clients.ts";
 import type { ScenarioContext } from "./scenario.ts";
@@ -29,19 +30,13 @@ export function manyKey(number: number): string {
 
 /** Writes the keys from 0 to `count` - 1. The count must be a multiple of 100. */
 export async function writeManyKeys(client: SecretClient, count: number): Promise<void> {
-  let next = 0;
-  const work = async (): Promise<void> => {
-    while (next < count) {
-      const first = next;
-      next += PUTS_PER_TXN;
-      const success = Array.from({ length: PUTS_PER_TXN }, (_, offset) => {
-        const key = Buffer.from(manyKey(first + offset));
-        return { requestPut: { key, value: key } };
-      });
-      await client.call(KV.Txn, { success });
-    }
-  };
-  await Promise.all(Array.from({ length: WORKERS }, work));
+  await inParallel(numbersBelow(count, PUTS_PER_TXN), WORKERS, (first) => {
+    const success = Array.from({ length: PUTS_PER_TXN }, (_, offset) => {
+      const key = Buffer.from(manyKey(first + offset));
+      return { requestPut: { key, value: key } };
+    });
+    return client.call(KV.Txn, { success });
+  });
 }
 
 /**

@@ -14,6 +14,7 @@ import { join } from "node:path";
 import { parseArgs, promisify } from "node:util";
 import { errorText } from "../../../src/utils/thrown.ts";
 import { whyNoGoModule } from "../../support/go-module.ts";
+import { inParallel } from "../../support/in-parallel.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 import { buildEtcd } from "../etcd/build.ts";
 import type { Product } from "./clusters.ts";
@@ -126,16 +127,12 @@ async function main({ cases, products, jobs }: Settings): Promise<number> {
     }
     rows.set(one, { ...one, outcomes });
   };
-  const queue = cases.values();
-  const work = async (): Promise<void> => {
-    for (const one of queue) {
-      await runCase(one).catch((error: unknown) => {
-        console.error(`${nameOf(one)}: ${errorText(error)}`);
-        failures.push(`${nameOf(one)}: the trial could not be run`);
-      });
-    }
-  };
-  await Promise.all(Array.from({ length: Math.min(jobs, cases.length) }, work));
+  await inParallel(cases, jobs, (one) =>
+    runCase(one).catch((error: unknown) => {
+      console.error(`${nameOf(one)}: ${errorText(error)}`);
+      failures.push(`${nameOf(one)}: the trial could not be run`);
+    }),
+  );
 
   console.log(formatTable(cases.flatMap((one) => rows.get(one) ?? [])));
   if (failures.length > 0) {
