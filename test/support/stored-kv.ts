@@ -1,4 +1,4 @@
-import { readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { initialClusterState } from "../../src/core/members/initial-cluster-state.ts";
 import { decodeKvResult, encodeKvCommand } from "../../src/state-machine/kv/commands/command.ts";
@@ -12,6 +12,7 @@ import {
   FORMAT_VERSION_VALUE_FILES,
 } from "../../src/model/format-versions.ts";
 import type { KeyValueView, KeyValueWrite } from "../../src/model/key-value.ts";
+import { fileSizes } from "./file-sizes.ts";
 import { createTempFolder } from "./temp-folder.ts";
 
 /** Applies as many of the commands as the machine takes in one batch. */
@@ -145,18 +146,13 @@ export class StoredKv {
   }
 
   /** The sizes of the value files on disk, by their names. */
-  async valueFiles(): Promise<ReadonlyMap<string, number>> {
-    const path = join(this.#folder, "data");
-    const sizes = new Map<string, number>();
-    for (const name of (await readdir(path)).filter((one) => one.endsWith(".values"))) {
-      sizes.set(name, (await stat(join(path, name))).size);
-    }
-    return sizes;
+  valueFiles(): ReadonlyMap<string, number> {
+    return fileSizes(join(this.#folder, "data"), /\.values$/);
   }
 
   /** Flips a bit in the copy of this large value that a value file has. */
   async damage(value: Uint8Array): Promise<void> {
-    for (const name of (await this.valueFiles()).keys()) {
+    for (const name of this.valueFiles().keys()) {
       const file = join(this.#folder, "data", name);
       const bytes = await readFile(file);
       const at = bytes.indexOf(value);

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { readdir, rm, stat, truncate, writeFile } from "node:fs/promises";
+import { rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
@@ -7,6 +7,7 @@ import { FULL_VOLUME_EVENTS } from "../../../src/storage/space/full-volume.ts";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import type { RaftCluster } from "../../support/raft-cluster.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { bytesOf } from "../../support/file-sizes.ts";
 import { DamageProbe, valueOf } from "../damage/damage-probe.ts";
 import { startCluster } from "../../support/test-members.ts";
 
@@ -29,10 +30,7 @@ const CRASH_POINTS = [
 
 /** Something else takes all of the folder's limit but this. */
 async function leave(folder: string, mib: number): Promise<void> {
-  let usedBytes = 0;
-  for (const name of await readdir(folder)) {
-    usedBytes += name === BALLAST ? 0 : (await stat(join(folder, name))).size;
-  }
+  const usedBytes = bytesOf(folder, new RegExp(`^(?!${BALLAST})`));
   // Without bytes in it, the file takes nothing of the disk under the test.
   await writeFile(join(folder, BALLAST), "");
   await truncate(join(folder, BALLAST), Math.floor((VOLUME_MIB - mib) * MIB) - usedBytes);

@@ -1,4 +1,4 @@
-import { readdir, stat, truncate, writeFile } from "node:fs/promises";
+import { truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
@@ -6,6 +6,7 @@ import { eventually } from "../../support/eventually.ts";
 import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { NO_SPACE, SpaceCalls } from "./space-calls.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { bytesOf } from "../../support/file-sizes.ts";
 
 const VALUE_BYTES = MIB / 2;
 /** The one whose volume is much smaller than the others'. */
@@ -37,12 +38,7 @@ describe("three members of which one is short of space", () => {
   /** Something else takes all of the small volume but this. */
   async function leave(mib: number): Promise<void> {
     const folder = cluster.dataFolder(SMALL);
-    let usedBytes = 0;
-    for (const name of await readdir(folder)) {
-      // RocksDB deletes files meanwhile.
-      const found = name === BALLAST ? null : await stat(join(folder, name)).catch(() => null);
-      usedBytes += found?.size ?? 0;
-    }
+    const usedBytes = bytesOf(folder, new RegExp(`^(?!${BALLAST})`));
     // Without bytes in it, the file takes nothing of the disk under the test.
     await writeFile(join(folder, BALLAST), "", { flag: "a" });
     await truncate(join(folder, BALLAST), (SMALL_MIB - mib) * MIB - usedBytes);

@@ -1,9 +1,8 @@
-import { readdir, stat } from "node:fs/promises";
-import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { OurCluster } from "../../bench/cluster/ours.ts";
 import { valueOf } from "../../suites/soak/snapshot-data.ts";
 import { eventually } from "../../support/eventually.ts";
+import { bytesOf } from "../../support/file-sizes.ts";
 import { LargeValueClient } from "../../support/large-value-client.ts";
 
 const VALUES = 20;
@@ -22,10 +21,6 @@ it("a new member writes the large values of its snapshot to value files", async 
 
   const folder = cluster.dataFolderOf(await cluster.grow());
 
-  let bytes = 0;
-  for (const name of (await readdir(folder)).filter((one) => one.endsWith(".values"))) {
-    bytes += (await stat(join(folder, name))).size;
-  }
   // A put that was repeated has left a value in the history, too.
-  expect(bytes).toBeGreaterThanOrEqual(VALUES * VALUE_BYTES);
+  expect(bytesOf(folder, /\.values$/)).toBeGreaterThanOrEqual(VALUES * VALUE_BYTES);
 });

@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { readdir, rm, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { type ColumnMemory, RocksDb } from "../../../src/storage/rocksdb/rocksdb-binding.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 import { eventually } from "../../support/eventually.ts";
+import { bytesOf } from "../../support/file-sizes.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
 const MEMORY: ColumnMemory = { memtableBytes: MIB, cacheBytes: MIB };
@@ -30,11 +30,11 @@ it("compresses what neighbouring values of a few kilobytes have in common", asyn
     const key = Buffer.from(String(row).padStart(8, "0"));
     db.write([{ column: "state", key, value: shared }], { sync: false });
   }
-  await eventually(() => expect(db.isSettling).toBe(false));
 
-  const tables = (await readdir(path)).filter((name) => name.endsWith(".sst"));
-  const sizes = await Promise.all(tables.map(async (name) => (await stat(join(path, name))).size));
-  const bytes = sizes.reduce((sum, size) => sum + size, 0);
-  expect(bytes).toBeGreaterThan(MIB);
-  expect(bytes).toBeLessThan((ROWS * VALUE_BYTES) / 2);
+  await eventually(() => {
+    expect(db.isSettling).toBe(false);
+    const bytes = bytesOf(path, /\.sst$/);
+    expect(bytes).toBeGreaterThan(MIB);
+    expect(bytes).toBeLessThan((ROWS * VALUE_BYTES) / 2);
+  });
 });

@@ -1,5 +1,4 @@
 import { randomBytes } from "node:crypto";
-import { readdirSync, statSync } from "node:fs";
 import { rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -10,6 +9,7 @@ import type { KeyValueWrite } from "../../../src/model/key-value.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING, apply, append } from "../../compliance/storage.ts";
 import { eventually } from "../../support/eventually.ts";
 import { GIB, MIB } from "../../../src/utils/byte-units.ts";
+import { bytesOf } from "../../support/file-sizes.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
 const VALUE_BYTES = 256 * 1024;
@@ -35,15 +35,6 @@ async function openStore(options: {
     await rm(path, { recursive: true });
   });
   return { path, storage };
-}
-
-function bytesOf(path: string, files: RegExp): number {
-  return readdirSync(path)
-    .filter((name) => files.test(name))
-    .reduce(
-      (sum, name) => sum + (statSync(join(path, name), { throwIfNoEntry: false })?.size ?? 0),
-      0,
-    );
 }
 
 function randomEntry(index: number): Entry {

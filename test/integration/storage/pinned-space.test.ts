@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { readdirSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { truncateSync, writeFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -26,6 +26,7 @@ import {
   VALUES_PER_FILE,
 } from "../../support/value-store.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { bytesOf } from "../../support/file-sizes.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
 // The volume has 256 MiB. Writes are refused below 32 MiB of free space, and resume at 40 MiB.
@@ -99,20 +100,11 @@ function remove(keys: readonly string[]): Promise<void> {
   return apply(keys.map((key) => ({ op: "delete", key: Buffer.from(key) })));
 }
 
-function bytesOf(files: RegExp): number {
-  return readdirSync(folder)
-    .filter((name) => files.test(name))
-    .reduce(
-      (sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0),
-      0,
-    );
-}
-
 /** Takes all but this much of the volume with a sparse file, and waits until the store knows. */
 async function leaveFree(mebibytes: number): Promise<void> {
   const ballast = join(folder, "ballast");
   writeFileSync(ballast, "");
-  truncateSync(ballast, VOLUME_BYTES - bytesOf(/./) - mebibytes * MIB);
+  truncateSync(ballast, VOLUME_BYTES - bytesOf(folder, /./) - mebibytes * MIB);
   await poll(
     "the store is short of space",
     () => {
@@ -241,14 +233,14 @@ describe("a reader", () => {
     }
     await poll(
       "the tables are written",
-      () => bytesOf(/\.sst$/) >= 16 * MIB && !storage.space().isSettling,
+      () => bytesOf(folder, /\.sst$/) >= 16 * MIB && !storage.space().isSettling,
     );
     const view = storage.stateView();
     await remove(keys);
     // The deletion makes the store flush and merge its tables, but the view keeps the old ones.
     await roundsUntil(() => isEnded(view), keepShort);
 
-    await roundsUntil(() => bytesOf(/\.sst$/) < 12 * MIB);
+    await roundsUntil(() => bytesOf(folder, /\.sst$/) < 12 * MIB);
     view.close();
   });
 
@@ -269,7 +261,7 @@ describe("a reader", () => {
 function keepShort(): void {
   const ballast = join(folder, "ballast");
   writeFileSync(ballast, "", { flag: "a" });
-  truncateSync(ballast, VOLUME_BYTES - bytesOf(/^(?!ballast)/) - 30 * MIB);
+  truncateSync(ballast, VOLUME_BYTES - bytesOf(folder, /^(?!ballast)/) - 30 * MIB);
 }
 
 describe("the collector", () => {
@@ -318,11 +310,11 @@ describe("the collector", () => {
     const view = storage.stateView();
     await remove(threeQuartersOf(keys));
     await leaveFree(31);
-    const valueBytes = bytesOf(/\.values$/);
+    const valueBytes = bytesOf(folder, /\.values$/);
     let valueBytesMax = 0;
     await roundsUntil(
       () => !storage.space().isShort,
-      () => (valueBytesMax = Math.max(valueBytesMax, bytesOf(/\.values$/))),
+      () => (valueBytesMax = Math.max(valueBytesMax, bytesOf(folder, /\.values$/))),
     );
 
     expect(isEnded(view)).toBe(true);

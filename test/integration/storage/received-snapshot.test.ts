@@ -101,7 +101,7 @@ describe.each(SENDERS)("a member that received a snapshot from $what", ({ isNewe
 
     await receiver.install(sender, reader);
 
-    const received = await receiver.valueFiles();
+    const received = receiver.valueFiles();
     expect([...received.values()]).toEqual([KEYS * VALUE_BYTES]);
     const reads = vi.spyOn(ValueFiles.prototype, "readInto");
     for (const only of [{ countOnly: true }, { keysOnly: true }]) {
@@ -115,7 +115,7 @@ describe.each(SENDERS)("a member that received a snapshot from $what", ({ isNewe
     expect(reads).not.toHaveBeenCalled();
     await eventually(async () => {
       await receiver.reclaim();
-      expect(await receiver.valueFiles()).toEqual(new Map());
+      expect(receiver.valueFiles()).toEqual(new Map());
     });
   });
 });
@@ -127,7 +127,7 @@ it("keeps history in value files, too", async () => {
   for (const reader of [PEER, undefined]) {
     await receiver.install(sender, reader);
 
-    expect([...(await receiver.valueFiles()).values()]).toEqual([KEYS * VALUE_BYTES]);
+    expect([...receiver.valueFiles().values()]).toEqual([KEYS * VALUE_BYTES]);
     await sender.apply(put("next"));
   }
 });

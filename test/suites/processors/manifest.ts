@@ -4,11 +4,10 @@
  */
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { readdirSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { join } from "node:path";
 import { checkFilesForRestart } from "../../../src/storage/checks/restart-check.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { fileSizes } from "../../support/file-sizes.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 import { get, open, openMember, put, rowOf, VALUE_BYTES } from "../../support/value-store.ts";
 
@@ -23,8 +22,8 @@ try {
   const sizes = new Map<string, number>();
   for (let writes = 0; writes < 2000 && sizes.size < MANIFESTS; writes += 1) {
     await put(storage, { key: KEY, value });
-    for (const name of readdirSync(folder).filter((one) => one.startsWith("MANIFEST-"))) {
-      sizes.set(name, statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0);
+    for (const [name, size] of fileSizes(folder, /^MANIFEST-/)) {
+      sizes.set(name, size);
     }
   }
   await checkFilesForRestart(folder);
