@@ -9,6 +9,11 @@ import { USER_CACHE } from "../../support/user-cache.ts";
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const RECIPE = "scripts/rocksdb.mk";
 const BINDING = "node_modules/rocksdb/build/Release/rocksdb.node";
+/**
+ * This processor has only the instructions that the build for arm64 may use. QEMU's default has all
+ * extensions, so it would hide the use of a newer one, and it is much slower.
+ */
+const EMULATED_PROCESSOR = "cortex-a72";
 
 /** Of each kind of processor, the compiler on Debian for x64. */
 export const COMPILERS = { x64: "g++", arm64: "aarch64-linux-gnu-g++" } as const;
@@ -39,7 +44,8 @@ export class Clone {
 
   /** Runs a module there, with its arguments. @throws Error if it fails. */
   run(module: readonly string[]): void {
-    const env = { PATH: [dirname(this.#node), process.env["PATH"]].join(delimiter) };
+    const PATH = [dirname(this.#node), process.env["PATH"]].join(delimiter);
+    const env = { PATH, QEMU_CPU: EMULATED_PROCESSOR };
     const loader = module[0]?.endsWith(".ts") === true ? ["--import", "tsx"] : [];
     run(this.#node, [...loader, ...module], { cwd: this.#folder, env });
   }

@@ -1,8 +1,9 @@
 /**
  * `npm run processors -- [x64] [arm64]`: whether nodes work with the RocksDB that this project
  * compiles itself: for any x86-64 processor, and for arm64, which is emulated. Both unless one is
- * named. Each gets a fresh clone, which runs the storage and damage tests and the demo. The one for
- * x86-64 also runs the soak test, and its speed is measured next to that of the prebuilt binary.
+ * named. Each gets a fresh clone, which runs the tests of the native code and the demo. The one for
+ * x86-64 also runs all other storage and damage tests and the soak test, and its speed is measured
+ * next to that of the prebuilt binary.
  *
  * Exit codes: 0, 1 where something failed, 64 for a wrong name.
  */
@@ -14,22 +15,42 @@ import { type Architecture, Clone, COMPILERS } from "./clone.ts";
 /** Titles, and modules with their arguments. */
 type Steps = Readonly<Record<string, string>>;
 
+const VITEST = "node_modules/vitest/vitest.mjs run";
+/** These test the native code: RocksDB's writes, syncs and recovery, checksums and compression. */
+const NATIVE_CODE_TESTS = [
+  "unit/storage/",
+  "integration/damage/store-checks",
+  "integration/storage/atomic-batches",
+  "integration/storage/compression",
+  "integration/storage/crash",
+  "integration/storage/damage",
+  "integration/storage/failed-sync",
+  "integration/storage/rocksdb-storage",
+  "integration/storage/sync",
+  "integration/storage/torn-write",
+  "integration/storage/value-files",
+  "integration/storage/worker-batch-writer",
+].map((path) => `test/${path}`);
+
 const EVERYWHERE: Steps = {
-  "the storage tests":
-    "node_modules/vitest/vitest.mjs run test/unit/storage test/integration/storage",
-  "the damage tests": "node_modules/vitest/vitest.mjs run test/integration/damage",
   "the limit of the manifest": "test/suites/processors/manifest.ts",
   "the demo": "dist/cli/raftctl.js demo",
 };
 const STEPS: Readonly<Record<Architecture, Steps>> = {
   x64: {
+    "the storage tests": `${VITEST} test/unit/storage test/integration/storage`,
+    "the damage tests": `${VITEST} test/integration/damage`,
     ...EVERYWHERE,
     "the soak test": "test/suites/soak/main.ts --kills=200 --snapshot-mib=256",
     'the speed: "ours" is the prebuilt binary, "ours 2" the compiled one':
       "test/bench/cluster/main.ts --no-etcd --by=node --only=put,get --clients=1,64 --program=test/suites/processors/prebuilt-node.mjs --program=dist/cli/raft-node.js",
   },
-  // The emulator is so slow that neither a soak test nor a speed would say anything.
-  arm64: EVERYWHERE,
+  // The emulator is at least twenty times slower. The tests with large data or whole clusters would
+  // take hours, and neither a soak test nor a speed would say anything.
+  arm64: {
+    "the tests of the native code": `${VITEST} ${NATIVE_CODE_TESTS.join(" ")}`,
+    ...EVERYWHERE,
+  },
 };
 
 const known = Object.keys(COMPILERS) as readonly Architecture[];
