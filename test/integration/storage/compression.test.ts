@@ -30,11 +30,9 @@ it("compresses what neighbouring values of a few kilobytes have in common", asyn
     const key = Buffer.from(String(row).padStart(8, "0"));
     db.write([{ column: "state", key, value: shared }], { sync: false });
   }
+  await eventually(() => expect(db.isSettling).toBe(false));
 
-  await eventually(() => {
-    expect(db.isSettling).toBe(false);
-    const bytes = bytesOf(path, /\.sst$/);
-    expect(bytes).toBeGreaterThan(MIB);
-    expect(bytes).toBeLessThan((ROWS * VALUE_BYTES) / 2);
-  });
+  const bytes = bytesOf(path, /\.sst$/);
+  expect(bytes).toBeGreaterThan(MIB);
+  expect(bytes).toBeLessThan((ROWS * VALUE_BYTES) / 2);
 });
