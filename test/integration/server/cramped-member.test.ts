@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { rm, truncate, writeFile } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
@@ -7,7 +7,7 @@ import { FULL_VOLUME_EVENTS } from "../../../src/storage/space/full-volume.ts";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import type { RaftCluster } from "../../support/raft-cluster.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
-import { bytesOf } from "../../support/file-sizes.ts";
+import { BALLAST, fillWithBallast } from "../../support/ballast.ts";
 import { DamageProbe, valueOf } from "../damage/damage-probe.ts";
 import { startCluster } from "../../support/test-members.ts";
 
@@ -15,7 +15,6 @@ import { startCluster } from "../../support/test-members.ts";
 const CRAMPED = 3;
 const VOLUME_MIB = 256;
 const MARGIN_MIB = VOLUME_MIB / 8;
-const BALLAST = "ballast";
 const LARGE_VALUES = 8;
 /** In this order on the way from the old state to the new one. */
 const CRASH_POINTS = [
@@ -29,11 +28,8 @@ const CRASH_POINTS = [
 ];
 
 /** Something else takes all of the folder's limit but this. */
-async function leave(folder: string, mib: number): Promise<void> {
-  const usedBytes = bytesOf(folder, new RegExp(`^(?!${BALLAST})`));
-  // Without bytes in it, the file takes nothing of the disk under the test.
-  await writeFile(join(folder, BALLAST), "");
-  await truncate(join(folder, BALLAST), Math.floor((VOLUME_MIB - mib) * MIB) - usedBytes);
+function leave(folder: string, mib: number): void {
+  fillWithBallast(folder, Math.floor((VOLUME_MIB - mib) * MIB));
 }
 
 async function compact(cluster: RaftCluster, revision: number): Promise<void> {
@@ -81,7 +77,7 @@ async function leaveBehind(cluster: RaftCluster): Promise<void> {
   await cluster.put(1, "greeting", "new");
   await compact(cluster, 4 * LARGE_VALUES + 1);
   // More than the margin, so that writes go on; less than a second copy would have to leave.
-  await leave(cluster.dataFolder(CRAMPED), 1.1 * MARGIN_MIB);
+  leave(cluster.dataFolder(CRAMPED), 1.1 * MARGIN_MIB);
 }
 
 it("a member without room for two copies gives up its old state, dies at every step of that, and catches up", async () => {

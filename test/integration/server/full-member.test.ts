@@ -1,12 +1,10 @@
-import { truncate, writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { NO_SPACE, SpaceCalls } from "./space-calls.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
-import { bytesOf } from "../../support/file-sizes.ts";
+import { fillWithBallast } from "../../support/ballast.ts";
 
 const VALUE_BYTES = MIB / 2;
 /** The one whose volume is much smaller than the others'. */
@@ -14,7 +12,6 @@ const SMALL = 3;
 const SMALL_MIB = 1024;
 const MARGIN_MIB = SMALL_MIB / 8;
 const SHORT_MIB = 0.75 * MARGIN_MIB;
-const BALLAST = "ballast";
 const DELETIONS = 100;
 
 describe("three members of which one is short of space", () => {
@@ -36,12 +33,8 @@ describe("three members of which one is short of space", () => {
   });
 
   /** Something else takes all of the small volume but this. */
-  async function leave(mib: number): Promise<void> {
-    const folder = cluster.dataFolder(SMALL);
-    const usedBytes = bytesOf(folder, new RegExp(`^(?!${BALLAST})`));
-    // Without bytes in it, the file takes nothing of the disk under the test.
-    await writeFile(join(folder, BALLAST), "", { flag: "a" });
-    await truncate(join(folder, BALLAST), (SMALL_MIB - mib) * MIB - usedBytes);
+  function leave(mib: number): void {
+    fillWithBallast(cluster.dataFolder(SMALL), (SMALL_MIB - mib) * MIB);
   }
 
   /** By the members with room, until one is refused. Returns how many values were taken. */
@@ -57,7 +50,7 @@ describe("three members of which one is short of space", () => {
   }
 
   it("refuse values that the others have room for, and no deletions, before that one is full", async () => {
-    await leave(1.25 * MARGIN_MIB);
+    leave(1.25 * MARGIN_MIB);
 
     expect(await fill()).toBeGreaterThan(0);
 
@@ -80,7 +73,7 @@ describe("three members of which one is short of space", () => {
       await cluster.put(1, key, "value");
     }
     await cluster.allApplied();
-    await leave(SHORT_MIB);
+    leave(SHORT_MIB);
 
     await calls.expectPuts([1, 2, SMALL], NO_SPACE);
 
@@ -95,22 +88,22 @@ describe("three members of which one is short of space", () => {
       ]) {
         await eventually(async () => {
           // RocksDB has made files of its own meanwhile.
-          await leave(SHORT_MIB);
+          leave(SHORT_MIB);
           expect(await call()).toBe("ok");
         });
       }
     }
-    await leave(2 * MARGIN_MIB);
+    leave(2 * MARGIN_MIB);
     await calls.expectPuts([1, 2, SMALL], "ok");
     await calls.expectAlarms([]);
 
-    await leave(SHORT_MIB);
+    leave(SHORT_MIB);
     await calls.expectPuts([1, 2, SMALL], NO_SPACE);
     await cluster.kill(SMALL);
     await calls.expectPuts([1, 2], "ok");
     await cluster.start(SMALL);
     // Its start has freed what RocksDB no longer needed.
-    await leave(SHORT_MIB);
+    leave(SHORT_MIB);
     await calls.expectPuts([1, 2, SMALL], NO_SPACE);
     await calls.expectAlarms([SMALL]);
     await cluster.change("RemoveNode", (configurationIndex) =>

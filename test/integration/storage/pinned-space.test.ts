@@ -1,7 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { truncateSync, writeFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { toEtcdStatus } from "../../../src/api/status.ts";
@@ -26,6 +24,7 @@ import {
   VALUES_PER_FILE,
 } from "../../support/value-store.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { fillWithBallast } from "../../support/ballast.ts";
 import { bytesOf } from "../../support/file-sizes.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
@@ -102,9 +101,7 @@ function remove(keys: readonly string[]): Promise<void> {
 
 /** Takes all but this much of the volume with a sparse file, and waits until the store knows. */
 async function leaveFree(mebibytes: number): Promise<void> {
-  const ballast = join(folder, "ballast");
-  writeFileSync(ballast, "");
-  truncateSync(ballast, VOLUME_BYTES - bytesOf(folder, /./) - mebibytes * MIB);
+  fillWithBallast(folder, VOLUME_BYTES - mebibytes * MIB);
   await poll(
     "the store is short of space",
     () => {
@@ -259,9 +256,7 @@ describe("a reader", () => {
 
 /** Keeps 30 MiB free, whatever the store writes or deletes. */
 function keepShort(): void {
-  const ballast = join(folder, "ballast");
-  writeFileSync(ballast, "", { flag: "a" });
-  truncateSync(ballast, VOLUME_BYTES - bytesOf(folder, /^(?!ballast)/) - 30 * MIB);
+  fillWithBallast(folder, VOLUME_BYTES - 30 * MIB);
 }
 
 describe("the collector", () => {
