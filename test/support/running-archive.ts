@@ -1,6 +1,7 @@
 import { expect } from "vitest";
 import type { RaftctlProcess, Running } from "./raftctl-process.ts";
 import { eventually } from "./eventually.ts";
+import { pageText } from "./fetch-page.ts";
 import { poll } from "./poll.ts";
 
 export interface ArchiveStatus {
@@ -39,7 +40,7 @@ export class RunningArchive {
   }
 
   async page(path: string): Promise<string> {
-    return await (await fetch(`${this.#url}${path}`)).text();
+    return await pageText(`${this.#url}${path}`);
   }
 
   async until(expected: Partial<Record<keyof ArchiveStatus, unknown>>): Promise<ArchiveStatus> {

@@ -3,6 +3,7 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { KvClient } from "../../../src/etcd-client/kv-client.ts";
 import { KV } from "../../../src/gen/methods.ts";
+import { fetchPage } from "../../support/fetch-page.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { poll } from "../../support/poll.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
@@ -122,7 +123,7 @@ export class Stage {
         if (url === undefined) {
           return false;
         }
-        const status = (await (await fetch(url)).json()) as Record<string, unknown>;
+        const status = (await (await fetchPage(url)).json()) as Record<string, unknown>;
         return Object.entries(fields).every(([name, value]) => status[name] === value);
       },
       stop: async () => {

@@ -7,6 +7,7 @@ import { json } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { etcdserverpb } from "../../../src/gen/proto.js";
+import { pageText } from "../../support/fetch-page.ts";
 import type { H2Connection } from "../../support/h2-client.ts";
 import type { RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { keyOf } from "../cluster/calls.ts";
@@ -127,7 +128,7 @@ export class Meter implements AsyncDisposable {
 
 async function startCounters(node: RaftNodeProcess): Promise<() => Promise<Totals>> {
   const scrape = async (): Promise<string> =>
-    await (await fetch(`http://${node.addresses.http}/metrics`)).text();
+    await pageText(`http://${node.addresses.http}/metrics`);
   const before = await scrape();
   return async () => {
     const after = await scrape();

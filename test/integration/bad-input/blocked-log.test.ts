@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { pageText } from "../../support/fetch-page.ts";
 import { freePort } from "../../support/free-port.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { commandOf } from "../../support/programs.ts";
@@ -118,7 +119,7 @@ describe.skipIf(process.platform !== "linux")("a log that nobody reads (needs Li
       const exited = once(child, "exit");
 
       await eventually(async () => {
-        const metrics = await (await fetch(`http://${address}/metrics`)).text();
+        const metrics = await pageText(`http://${address}/metrics`);
         expect(metrics).toContain("raft_log_lines_dropped_total 0");
       });
       child.kill("SIGTERM");
@@ -133,7 +134,7 @@ describe.skipIf(process.platform !== "linux")("a log that nobody reads (needs Li
     });
     const { child, addresses, logLines } = node.process;
     const droppedCount = async (): Promise<number> => {
-      const metrics = await (await fetch(`http://${addresses.http}/metrics`)).text();
+      const metrics = await pageText(`http://${addresses.http}/metrics`);
       return Number(/^raft_log_lines_dropped_total (\d+)$/m.exec(metrics)?.[1]);
     };
     expect(await droppedCount()).toBe(0);

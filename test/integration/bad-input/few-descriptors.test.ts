@@ -8,6 +8,7 @@ import { listen } from "../../../src/utils/listen.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { OpenFilesWatch } from "../../../src/utils/open-files.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fetchPage } from "../../support/fetch-page.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
 import { newFolder, startCluster } from "../../support/test-members.ts";
 import { CODE, failureOf, startProbed } from "./bad-input-node.ts";
@@ -61,7 +62,7 @@ describe.skipIf(process.platform !== "linux")(
 
         // The first large value needs a new file, and the others need new connections.
         expect((await node.put("large", randomBytes(50_000))).code).toBe(CODE.ok);
-        expect((await fetch(`http://${addresses.http}/livez`)).status).toBe(200);
+        expect((await fetchPage(`http://${addresses.http}/livez`)).status).toBe(200);
         expect((await node.process.status()).ready).toBe(true);
         expect(logLines.join("\n")).toContain(`"openFilesMax":${files}`);
       },

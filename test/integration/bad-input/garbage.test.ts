@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type Socket, connect } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { fetchPage } from "../../support/fetch-page.ts";
 import { newFolder } from "../../support/test-members.ts";
 import {
   AcknowledgedPuts,
@@ -73,7 +74,7 @@ async function expectServing(node: NodeProbe, puts: AcknowledgedPuts): Promise<v
   const prefix = `serving-${puts.count}-`;
   expect(await puts.write(node, { prefix, count: 20 })).toEqual([]);
   expect((await node.status()).ready).toBe(true);
-  const answer = await fetch(`http://${node.process.addresses.http}/readyz`);
+  const answer = await fetchPage(`http://${node.process.addresses.http}/readyz`);
   expect(answer.status).toBe(200);
   expect(node.process.child.exitCode).toBeNull();
 }

@@ -6,6 +6,7 @@ import { shareMemory } from "../../../src/storage/rocksdb/memory-budget.ts";
 import { decodeLogBounds } from "../../../src/storage/record-codec.ts";
 import { RocksDb } from "../../../src/storage/rocksdb/rocksdb-binding.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fetchPage, pageText } from "../../support/fetch-page.ts";
 import type { RaftCluster } from "../../support/raft-cluster.ts";
 import { startCluster } from "../../support/test-members.ts";
 import { DamageProbe, flipBit, valueOf } from "./damage-probe.ts";
@@ -96,9 +97,9 @@ describe("damage in RocksDB's files", () => {
       members: [],
     });
     expect((await probe.integrity(2)).damage).toMatchObject({ kind: "Permanent", stopped: true });
-    expect((await fetch(`http://${node.addresses.http}/livez`)).status).toBe(200);
-    expect((await fetch(`http://${node.addresses.http}/readyz`)).status).toBe(503);
-    const metrics = await (await fetch(`http://${node.addresses.http}/metrics`)).text();
+    expect((await fetchPage(`http://${node.addresses.http}/livez`)).status).toBe(200);
+    expect((await fetchPage(`http://${node.addresses.http}/readyz`)).status).toBe(503);
+    const metrics = await pageText(`http://${node.addresses.http}/metrics`);
     expect(metrics).toContain("raft_storage_damage_permanent 1");
 
     // The other member must not wait for a copy from this one.

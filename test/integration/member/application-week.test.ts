@@ -5,6 +5,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { pageText } from "../../support/fetch-page.ts";
 import { type RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { type Finished, type Running, startRaftctl } from "../../support/raftctl-child.ts";
 import { createTestFolder } from "../../support/test-folder.ts";
@@ -97,7 +98,7 @@ class Scene {
 
   async metrics(): Promise<string> {
     const pages = [...this.cluster.nodes.values()].map(async ({ addresses }) =>
-      (await fetch(`http://${addresses.http}/metrics`)).text(),
+      pageText(`http://${addresses.http}/metrics`),
     );
     return (await Promise.all(pages)).join("");
   }

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Member, type MemberOptions, type RowRules, startMember } from "../../../src/index.ts";
+import { pageText } from "../../support/fetch-page.ts";
 import { freePort } from "../../support/free-port.ts";
 import { PATIENT_CALL, propose, STEADY_NODE } from "./patient-calls.ts";
 
@@ -68,7 +69,7 @@ describe("members in a program's own process", () => {
     const member = await start(0, { peers: [] });
     await propose(member, 1);
     const read = async (page: string): Promise<string> =>
-      await (await fetch(`http://${member.addresses.http}${page}`)).text();
+      await pageText(`http://${member.addresses.http}${page}`);
 
     expect(await read("/readyz")).toContain("ok");
     expect(await read("/metrics")).toMatch(/^raft_/m);

@@ -5,6 +5,7 @@ import { CHECKS, CLIENT, ROWS } from "../../../src/gen/methods.ts";
 import { connect } from "../../../src/index.ts";
 import { AdminClient, type AdminTarget, call } from "../../../src/operator/facts/admin-client.ts";
 import { eventually } from "../../support/eventually.ts";
+import { pageText } from "../../support/fetch-page.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { type RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { type Finished, startRaftctl } from "../../support/raftctl-child.ts";
@@ -79,7 +80,7 @@ class Scene {
   }
 
   async metrics(nodeId: number): Promise<string> {
-    return await (await fetch(`http://${this.cluster.node(nodeId).addresses.http}/metrics`)).text();
+    return await pageText(`http://${this.cluster.node(nodeId).addresses.http}/metrics`);
   }
 
   /** Runs `raftctl status`, and calls the members "node 1" and so on in its output. */

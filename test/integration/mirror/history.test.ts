@@ -3,6 +3,7 @@ import { raft } from "../../../src/gen/proto.js";
 import { HELD_HISTORY_HEADER } from "../../../src/model/history-holds.ts";
 import { findEtcd } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
+import { pageText } from "../../support/fetch-page.ts";
 import { latin1, UserClient } from "../../support/user-client.ts";
 import { MirrorSide, startEtcd } from "./mirror-stage.ts";
 
@@ -33,7 +34,7 @@ async function write(client: UserClient, count: number, value = "v"): Promise<nu
 }
 
 async function metric({ shared }: MirrorSide, name: string): Promise<number> {
-  const page = await (await fetch(`http://${shared.node.addresses.http}/metrics`)).text();
+  const page = await pageText(`http://${shared.node.addresses.http}/metrics`);
   return Number(new RegExp(`^raft_kv_${name} (\\S+)$`, "m").exec(page)?.[1]);
 }
 

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { EtcdProcess } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
+import { pageText } from "../../support/fetch-page.ts";
 import { poll } from "../../support/poll.ts";
 import { type Finished, RaftctlProcess, type Running } from "../../support/raftctl-process.ts";
 import { UserClient } from "../../support/user-client.ts";
@@ -63,8 +64,7 @@ export class MirrorSide {
       expect(child.exitCode, running.printed("stderr")).toBeNull();
       return /see (http:\S+)\/status/.exec(running.printed("stderr"))?.[1] ?? null;
     });
-    const page = async (path: string): Promise<string> =>
-      await (await fetch(`${url}${path}`)).text();
+    const page = async (path: string): Promise<string> => await pageText(`${url}${path}`);
     return {
       child,
       page,

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { fetchPage } from "../../support/fetch-page.ts";
 import { CODE, type NodeProbe, startProbed } from "../bad-input/bad-input-node.ts";
 import { newFolder } from "../../support/test-members.ts";
 
@@ -8,7 +9,7 @@ const VALUE_BYTES = 4096;
 
 /** How often all objects were collected, not only the young ones. */
 async function fullCollections(node: NodeProbe): Promise<number> {
-  const response = await fetch(`http://${node.process.addresses.http}/metrics`);
+  const response = await fetchPage(`http://${node.process.addresses.http}/metrics`);
   const text = await response.text();
   const found = /^nodejs_gc_duration_seconds_count\{kind="major"\} (\d+)$/m.exec(text);
   return Number(found?.[1] ?? 0);

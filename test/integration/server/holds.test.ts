@@ -2,6 +2,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { fetchPage } from "../../support/fetch-page.ts";
 import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { startRaftctl } from "../../support/raftctl-child.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
@@ -18,7 +19,7 @@ it("keeps the history for a dead archiver through restarts, elections and a clie
     await rm(folder, { recursive: true, force: true, maxRetries: 10 });
   });
   const metric = async (nodeId: number, name: string): Promise<number> => {
-    const page = await fetch(`http://${cluster.node(nodeId).addresses.http}/metrics`);
+    const page = await fetchPage(`http://${cluster.node(nodeId).addresses.http}/metrics`);
     return Number(new RegExp(`^raft_kv_${name} (\\S+)$`, "m").exec(await page.text())?.[1]);
   };
   /** Archives until the last revision can be restored, and returns what the archiver printed. */
@@ -30,7 +31,7 @@ it("keeps the history for a dead archiver through restarts, elections and a clie
     let notes = "";
     child.stderr?.on("data", (text: string) => (notes += text));
     await eventually(async () => {
-      const status = await (await fetch(/http:\S+\/status/.exec(notes)?.[0] ?? "")).json();
+      const status = await (await fetchPage(/http:\S+\/status/.exec(notes)?.[0] ?? "")).json();
       expect(status).toMatchObject({
         reason: "Archiving",
         revision: await metric(nodeId, "revision"),

@@ -10,6 +10,7 @@ import { fullOnly } from "../../support/full-only.ts";
 import { CODE, type NodeProbe, startProbed } from "../bad-input/bad-input-node.ts";
 import { type GrpcProbe, answerOf, framed } from "../bad-input/grpc-probe.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { fetchPage } from "../../support/fetch-page.ts";
 import { note } from "../../support/note.ts";
 import { newFolder } from "../../support/test-members.ts";
 
@@ -78,7 +79,7 @@ function openRange(probe: GrpcProbe): ClientHttp2Stream {
 }
 
 async function bytesInFlight(node: NodeProbe): Promise<number> {
-  const response = await fetch(`http://${node.process.addresses.http}/metrics`);
+  const response = await fetchPage(`http://${node.process.addresses.http}/metrics`);
   const found = /^raft_server_range_bytes_in_flight (\d+)$/m.exec(await response.text());
   return Number(found?.[1]);
 }

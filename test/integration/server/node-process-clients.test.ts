@@ -6,6 +6,7 @@ import { raft } from "../../../src/gen/proto.js";
 import { parseHostPort } from "../../../src/utils/host-port.ts";
 import { errorCode } from "../../../src/utils/thrown.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fetchPage } from "../../support/fetch-page.ts";
 import { H2Connection } from "../../support/h2-client.ts";
 import { type RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { startCluster, startNode } from "../../support/test-members.ts";
@@ -43,7 +44,7 @@ describe("the client port", () => {
     const { client, http } = node.addresses;
 
     expect(await dial(client)).toBe("ECONNREFUSED");
-    expect((await fetch(`http://${http}/livez`)).status).toBe(200);
+    expect((await fetchPage(`http://${http}/livez`)).status).toBe(200);
     expect((await node.status()).ready).toBe(false);
     expect(await node.bootstrap()).toBe(true);
 

@@ -20,6 +20,7 @@ import { join } from "node:path";
 import { TestClient, bootstrap } from "./grpc-client.ts";
 import { PATIENT_NODE } from "../../support/patience.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { pageText } from "../../support/fetch-page.ts";
 
 function optionsOf(args: readonly string[]): NodeProcessOptions {
   const parsed = parseNodeOptions({ args, environment: {} });
@@ -182,7 +183,7 @@ describe("identity requests at the same time", () => {
       admin.join({ clusterId: "test", nodeId: 2, storeId }),
     ]);
     await eventually(async () =>
-      expect(await (await fetch(`http://${http}/metrics`)).text()).toContain(
+      expect(await pageText(`http://${http}/metrics`)).toContain(
         'grpc_server_in_flight{port="admin"} 4',
       ),
     );
@@ -260,7 +261,7 @@ describe("stopping", () => {
       () => "failed",
     );
     await eventually(async () =>
-      expect(await (await fetch(`http://${node.addresses.http}/metrics`)).text()).toContain(
+      expect(await pageText(`http://${node.addresses.http}/metrics`)).toContain(
         'grpc_server_in_flight{port="client"} 1',
       ),
     );

@@ -12,6 +12,7 @@ import {
 } from "../../support/raft-node-process.ts";
 import { newFolder, startNode } from "../../support/test-members.ts";
 import { join } from "node:path";
+import { fetchPage, pageText } from "../../support/fetch-page.ts";
 import { TestClient, bootstrap, bytes, leading } from "./grpc-client.ts";
 
 interface StartedNode {
@@ -71,8 +72,8 @@ describe("a node process", () => {
     });
     expect(status.storeId).not.toBe("");
     await expect(client.put("a", "1")).rejects.toMatchObject({ code: GRPC_STATUS.UNAVAILABLE });
-    expect((await fetch(`http://${node.addresses.http}/readyz`)).status).toBe(503);
-    expect((await fetch(`http://${node.addresses.http}/livez`)).status).toBe(200);
+    expect((await fetchPage(`http://${node.addresses.http}/readyz`)).status).toBe(503);
+    expect((await fetchPage(`http://${node.addresses.http}/livez`)).status).toBe(200);
   });
 
   it("takes Bootstrap once, and the same again", async () => {
@@ -182,7 +183,7 @@ describe("a node process", () => {
 
     expect(await client.get("a")).toBe("1");
     expect((await admin.status()).ready).toBe(true);
-    expect((await fetch(`http://${node.addresses.http}/readyz`)).status).toBe(200);
+    expect((await fetchPage(`http://${node.addresses.http}/readyz`)).status).toBe(200);
     expect(node.child.exitCode).toBeNull();
   });
 
@@ -206,7 +207,7 @@ describe("a node process", () => {
 
     // A call is counted when its answer has left, which its client may see first.
     const text = await eventually(async () => {
-      const metrics = await (await fetch(`http://${node.addresses.http}/metrics`)).text();
+      const metrics = await pageText(`http://${node.addresses.http}/metrics`);
       expect(metrics).toContain('grpc_method="Put",grpc_code="OK"} 1');
       return metrics;
     });

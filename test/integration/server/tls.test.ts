@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import { parseHostPort } from "../../../src/utils/host-port.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fetchPage, pageText } from "../../support/fetch-page.ts";
 import {
   createNodeFolder,
   putKey,
@@ -200,7 +201,7 @@ describe("the client port", () => {
 
   it("counts connections by protocol, and names the clients that still use plaintext", async () => {
     const count = async (protocol: string): Promise<number> => {
-      const metrics = await (await fetch(`http://${node.addresses.http}/metrics`)).text();
+      const metrics = await pageText(`http://${node.addresses.http}/metrics`);
       const line = new RegExp(
         `^grpc_server_connections\\{port="client",protocol="${protocol}"\\} (\\d+)$`,
         "m",
@@ -331,7 +332,7 @@ it("demands after a restart what it demanded before, and serves probes in plaint
   node = await start();
 
   await closed(send("admin", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
-  expect((await fetch(`http://${node.addresses.http}/livez`)).status).toBe(200);
+  expect((await fetchPage(`http://${node.addresses.http}/livez`)).status).toBe(200);
   node.tls = tlsOptions(authority, member);
   await eventually(async () => expect((await node.status()).ready).toBe(true));
   await tell(node, OPEN);

@@ -3,6 +3,7 @@ import { etcdserverpb as pb } from "../../../src/gen/proto.js";
 import { messagePrefix } from "../../../src/grpc/grpc-wire.ts";
 import { KIB, MIB } from "../../../src/utils/byte-units.ts";
 import { eventually } from "../../support/eventually.ts";
+import { pageText } from "../../support/fetch-page.ts";
 import { latin1, type UserClient } from "../../support/user-client.ts";
 import { SharedNode } from "./shared-node.ts";
 
@@ -117,7 +118,7 @@ describe("a quiet tenant beside a busy one", () => {
         .end(Buffer.concat([messagePrefix(request), request]));
     }
     await eventually(async () => {
-      const page = await (await fetch(`http://${shared.node.addresses.http}/metrics`)).text();
+      const page = await pageText(`http://${shared.node.addresses.http}/metrics`);
       expect(page).toMatch(/^raft_fair_share_events_total\{budget="memory for lists"/m);
     });
 

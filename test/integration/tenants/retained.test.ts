@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { FakeApiServer } from "../../support/fake-api-server.ts";
 import { forwardPorts } from "../../support/fake-port-forward.ts";
+import { pageText } from "../../support/fetch-page.ts";
 import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 import { raftCluster } from "../../unit/operator/kube-runtime/api-harness.ts";
 import { SharedNode } from "./shared-node.ts";
@@ -26,7 +27,7 @@ it("shows the data of a deleted tenant, and deletes only such data", async () =>
   const tenant = (...words: string[]): Promise<Finished> =>
     raftctl.run("tenant", ...words, `--kubeconfig=${kubeconfig}`, "--timeout=600");
   const metric = async (): Promise<readonly string[]> => {
-    const page = await (await fetch(`http://${shared.node.addresses.http}/metrics`)).text();
+    const page = await pageText(`http://${shared.node.addresses.http}/metrics`);
     return page.match(/^raft_tenant_retained_bytes.*$/gm) ?? [];
   };
   await shared.users.setDefaultLimits({ watches: 7 });

@@ -5,6 +5,7 @@ import { expect } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import type { KeyPair } from "../../../src/operator/cluster-certificates/issue.ts";
 import { eventually } from "../../support/eventually.ts";
+import { pageText } from "../../support/fetch-page.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
 import { tellPolicy } from "../../support/tls-cluster.ts";
@@ -97,7 +98,7 @@ export class SharedNode {
 
   /** The lines of the metrics port about one user, by metric and other labels. */
   async metricsOf(name: string): Promise<Readonly<Record<string, number>>> {
-    const page = await (await fetch(`http://${this.node.addresses.http}/metrics`)).text();
+    const page = await pageText(`http://${this.node.addresses.http}/metrics`);
     const lines = page.matchAll(/^raft_user_(\w+)\{user="(.*?)"(?:,limit="(\w+)")?\} (\S+)$/gm);
     return Object.fromEntries(
       [...lines]

@@ -1,6 +1,7 @@
 import { CLIENT_PORT, HTTP_PORT, MIRROR_LABEL, podName } from "../../../src/operator/crd/names.ts";
 import type { RaftMirror, RaftMirrorStatus } from "../../../src/operator/mirrors/raft-mirror.ts";
 import { textAt } from "../../../src/utils/json.ts";
+import { fetchPage } from "../../support/fetch-page.ts";
 import { onlyBlockWith, readCommands } from "../../support/manual.ts";
 import { SecretClient, type SecretTexts } from "../../support/secret-client.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
@@ -130,7 +131,7 @@ export class MirrorBench {
       const host = textAt(pod, "status", "podIP");
       check(pod !== undefined && host !== null, "no pod has an address");
       const url = `http://${host}:${HTTP_PORT}`;
-      return (await fetch(`${url}/healthz`)).ok ? { name: pod.metadata.name, url } : null;
+      return (await fetchPage(`${url}/healthz`)).ok ? { name: pod.metadata.name, url } : null;
     });
   }
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import type { MirrorStatus } from "../../../src/mirror/mirror-status.ts";
+import { fetchPage } from "../../support/fetch-page.ts";
 import { poll } from "../../support/poll.ts";
 import type { Running } from "../../support/raftctl-child.ts";
 import type { RaftStore } from "./raft-store.ts";
@@ -77,7 +78,7 @@ export class RunningMirror {
     const ask = async (): Promise<MirrorStatus | null> => {
       this.#checkRuns();
       status =
-        this.#url === null ? null : ((await (await fetch(this.#url)).json()) as MirrorStatus);
+        this.#url === null ? null : ((await (await fetchPage(this.#url)).json()) as MirrorStatus);
       this.#noteCounts(status?.message ?? "");
       return isDeepStrictEqual({ ...status, ...expected }, status) ? status : null;
     };

@@ -10,6 +10,7 @@ import { LargeValueClient } from "../../support/large-value-client.ts";
 import { keyOf, valueOf } from "./snapshot-data.ts";
 import { SnapshotWriters, type WriteFigures } from "./snapshot-writers.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { fetchPage } from "../../support/fetch-page.ts";
 
 const HASH_TIMEOUT_MS = 300_000;
 const CATCH_UP_MS_MAX = 600_000;
@@ -205,7 +206,7 @@ export class SnapshotSoak {
   async #snapshotsReceived(
     nodeId: number,
   ): Promise<{ readonly snapshots: number; readonly snapshotBytes: number }> {
-    const answer = await fetch(`http://${this.#cluster.node(nodeId).addresses.http}/metrics`);
+    const answer = await fetchPage(`http://${this.#cluster.node(nodeId).addresses.http}/metrics`);
     const text = await answer.text();
     const value = (name: RegExp): number => Number(name.exec(text)?.[1] ?? 0);
     return {

@@ -8,6 +8,7 @@ import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { AuthorizedTransport, type Rule } from "../../support/authorized-transport.ts";
 import { eventually } from "../../support/eventually.ts";
 import { FakeApiServer, type FakeInput } from "../../support/fake-api-server.ts";
+import { fetchPage } from "../../support/fetch-page.ts";
 import { freePort } from "../../support/free-port.ts";
 import { raftCluster } from "../operator/kube-runtime/api-harness.ts";
 import { raftMirror } from "../../support/raft-mirror.ts";
@@ -205,7 +206,7 @@ describe("the operator's rights", () => {
 
         await eventually(async () => {
           expect(operator.server.get("statefulsets", "demo")).not.toBeNull();
-          expect((await fetch(`http://${operator.address}/readyz`)).status).toBe(200);
+          expect((await fetchPage(`http://${operator.address}/readyz`)).status).toBe(200);
         });
       }
     },

@@ -4,6 +4,7 @@ import { Decrypter, generateIdentity } from "age-encryption";
 import { ARCHIVE_LABEL, HTTP_PORT } from "../../../../src/operator/crd/names.ts";
 import { rfc3339 } from "../../../../src/operator/crd/rfc3339.ts";
 import { integerAt, listAt, textAt } from "../../../../src/utils/json.ts";
+import { fetchPage } from "../../../support/fetch-page.ts";
 import type { AccessKeys, S3Server } from "../../../support/s3-server.ts";
 import { addressOf, untilArchive } from "../archives.ts";
 import { BUCKET, unableToReachS3, withS3Server } from "../backups.ts";
@@ -156,7 +157,7 @@ function archivePod({ context, cluster }: Scene): Promise<KubernetesObject> {
 async function podStatus(scene: Scene): Promise<unknown> {
   const host = textAt(await archivePod(scene), "status", "podIP");
   check(host !== null, "the archive pod has no address");
-  return await (await fetch(`http://${host}:${HTTP_PORT}/status`)).json();
+  return await (await fetchPage(`http://${host}:${HTTP_PORT}/status`)).json();
 }
 
 /** Decrypts the newest object with the age library alone. Throws if the key does not fit. */

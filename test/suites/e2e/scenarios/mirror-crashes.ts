@@ -1,4 +1,5 @@
 import { textAt } from "../../../../src/utils/json.ts";
+import { fetchPage } from "../../../support/fetch-page.ts";
 import { poll } from "../../../support/poll.ts";
 import { writeToBoth } from "../acknowledged-writes.ts";
 import { whyNoApiServer } from "../control-plane.ts";
@@ -93,7 +94,7 @@ async function holdIn(bench: MirrorBench, etcd: SourceEtcd, phase: string): Prom
   await poll(
     `the phase ${phase}`,
     async () => {
-      status = await (await fetch(`${url}/status`)).json();
+      status = await (await fetchPage(`${url}/status`)).json();
       return textAt(status, "phase") === phase && (phase !== "Fencing" || (await isFenced(etcd)));
     },
     { waitMs: WAIT_MAX_MS, everyMs: 20, explain: () => `; last: ${JSON.stringify(status)}` },

@@ -1,3 +1,4 @@
+import { pageText } from "../../../support/fetch-page.ts";
 import { KubeApiServer } from "../../../support/kube-apiserver.ts";
 import { decodeSecret } from "../../../support/secret-client.ts";
 import { TcpProxy } from "../../../support/tcp-proxy.ts";
@@ -98,7 +99,7 @@ async function checkShown(bench: MirrorBench): Promise<void> {
   const shown = await bench.run(
     "kubectl wait --for=condition=Closed raft/demo --timeout=3m; kubectl get raftmirror,raft; kubectl raft status demo",
   );
-  const metrics = await (await fetch(`${(await bench.podOf("move")).url}/metrics`)).text();
+  const metrics = await pageText(`${(await bench.podOf("move")).url}/metrics`);
   for (const expected of [
     /Following +\d+ +True/,
     /True +Closed/,

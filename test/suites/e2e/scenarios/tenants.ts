@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { DAY_MS } from "../../../../src/operator/cluster-certificates/lifetimes.ts";
 import { CLIENT_PORT, HTTP_PORT, podName } from "../../../../src/operator/crd/names.ts";
 import { textAt } from "../../../../src/utils/json.ts";
+import { pageText } from "../../../support/fetch-page.ts";
 import { type ApiAnswer, KubeApiServer } from "../../../support/kube-apiserver.ts";
 import { type Block, readCommands } from "../../../support/manual.ts";
 import { TcpProxy } from "../../../support/tcp-proxy.ts";
@@ -192,7 +193,7 @@ async function shareCluster(context: ScenarioContext): Promise<void> {
       const answers = await flood({
         servers,
         flooder: { client, userName: `${TEAM}/flood` },
-        metrics: async () => (await fetch(`http://${host}:${HTTP_PORT}/metrics`)).text(),
+        metrics: async () => pageText(`http://${host}:${HTTP_PORT}/metrics`),
       });
       console.log(`             it was answered ${JSON.stringify(Object.fromEntries(answers))}`);
     });
