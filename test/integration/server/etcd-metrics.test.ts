@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { KV } from "../../../src/gen/methods.ts";
 import { EtcdProcess, findEtcd } from "../../support/etcd-process.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fetchPage } from "../../support/fetch-page.ts";
 import { PATIENT_NODE } from "../../support/patience.ts";
 import {
   RaftCluster,
@@ -87,7 +88,7 @@ class Page {
   }
 
   static async of(address: string): Promise<Page> {
-    const response = await fetch(`http://${address}/metrics`);
+    const response = await fetchPage(`http://${address}/metrics`);
     expect(response.headers.get("content-type")).toMatch(/^text\/plain; version=0\.0\.4/);
     return new Page(await response.text());
   }

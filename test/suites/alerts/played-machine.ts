@@ -8,6 +8,7 @@ import {
   podHost,
   podName,
 } from "../../../src/operator/crd/names.ts";
+import { fetchPage } from "../../support/fetch-page.ts";
 import type { FakeApiServer, FakeObject } from "../../support/fake-api-server.ts";
 import { Container } from "./container.ts";
 
@@ -123,9 +124,7 @@ export class PlayedMachine {
 
   async #probe(pod: FakeObject): Promise<void> {
     const url = `http://${this.addressOf(pod.metadata.name)}:${HTTP_PORT}/readyz`;
-    const answer = await fetch(url, { signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) }).catch(
-      () => null,
-    );
+    const answer = await fetchPage(url, AbortSignal.timeout(PROBE_TIMEOUT_MS)).catch(() => null);
     const status = answer?.ok === true ? "True" : "False";
     this.#report(pod, { conditions: [{ type: "Ready", status }] });
   }

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import { fetchPage } from "../../support/fetch-page.ts";
 import { poll } from "../../support/poll.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 import { UserClient } from "../../support/user-client.ts";
@@ -135,7 +136,7 @@ async function hasLostLeadership(
 /** As in Kubernetes, a probe that gets no response in time has failed. */
 async function isReady({ readinessUrl }: Member): Promise<boolean> {
   try {
-    const response = await fetch(readinessUrl, { signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) });
+    const response = await fetchPage(readinessUrl, AbortSignal.timeout(PROBE_TIMEOUT_MS));
     await response.arrayBuffer();
     return response.ok;
   } catch (error) {

@@ -7,6 +7,7 @@ import { valueAt } from "../../../src/utils/json.ts";
 import { ClientNodeTransport } from "../../../src/operator/kube-runtime/kube-transport.ts";
 import { SystemClock } from "../../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
+import { fetchPage, pageText } from "../../support/fetch-page.ts";
 import { FakeApiServer } from "../../support/fake-api-server.ts";
 import { FakeStatefulSets } from "../../support/fake-stateful-sets.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -195,7 +196,7 @@ describe("operator process", () => {
       const listenHttp = { host: "127.0.0.1", port };
       const operator = startOperator(server, { lease: null, listenHttp, metricsAuthentication });
       const statusOf = async (path: string): Promise<number> =>
-        (await fetch(`http://127.0.0.1:${port}${path}`)).status;
+        (await fetchPage(`http://127.0.0.1:${port}${path}`)).status;
 
       await eventually(async () => expect(await statusOf("/healthz")).toBe(200));
       expect(await statusOf("/metrics")).toBe(metricsAuthentication ? 401 : 200);
@@ -213,8 +214,7 @@ describe("operator process", () => {
       lease: null,
       listenHttp: { host: "127.0.0.1", port },
     });
-    const metrics = async (): Promise<string> =>
-      await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+    const metrics = async (): Promise<string> => await pageText(`http://127.0.0.1:${port}/metrics`);
     const cluster = 'namespace="default",raftcluster="demo"';
     server.create("raftclusters", raftCluster("demo"));
 
@@ -248,7 +248,7 @@ describe("operator process", () => {
     const listenHttp = { host: "127.0.0.1", port };
     const operator = startOperator(server, { lease: null, listenHttp, resyncMs: 50 });
     const looks = async (): Promise<readonly number[]> => {
-      const text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+      const text = await pageText(`http://127.0.0.1:${port}/metrics`);
       return ["raftcluster", "raftbackupschedule", "raftarchive"].map((name) =>
         Number(
           new RegExp(`^workqueue_adds_total{name="${name}"} (\\d+)`, "m").exec(text)?.[1] ?? 0,
