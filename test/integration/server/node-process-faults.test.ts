@@ -44,7 +44,7 @@ async function assignWithoutQuorum(storage: Storage): Promise<void> {
 async function startInProcess(
   beforeWrite: BeforeMemoryWrite,
   args: readonly string[] = [PATIENT_NODE],
-  prepare: (storage: Storage) => Promise<void> = async () => undefined,
+  prepare: (storage: MemoryStorage) => Promise<void> = async () => undefined,
 ) {
   const folder = await newFolder();
   const clock = new SystemClock();
@@ -123,6 +123,37 @@ describe("a node whose disk fails", () => {
       code: expect.not.stringMatching(/^0$/),
     });
 
+    expect(await node.outcome).toMatchObject({ kind: "failed", reason: "storage" });
+  });
+
+  it("ends when it cannot write a recovery, so that its next start can try again", async () => {
+    let isBroken = false;
+    const { node } = await startInProcess(
+      async () => {
+        if (isBroken) {
+          throw new StorageError("the disk is gone", { code: "WRITE_FAILED" });
+        }
+      },
+      [PATIENT_NODE],
+      async (storage) => {
+        await assignWithoutQuorum(storage);
+        // Only the write of the recovery may fail, or the Raft node would end the process first.
+        const recover = storage.recover.bind(storage);
+        storage.recover = async (recovery) => {
+          isBroken = true;
+          await recover(recovery);
+        };
+      },
+    );
+    const { storeId } = node.status().identity;
+
+    // The member refuses until it has been without a leader for long enough.
+    await eventually(async () => {
+      const recovery = node.recover({ clusterId: "new", abandonedClusterId: "test", storeId });
+      await expect(recovery).rejects.toThrow("the disk is gone");
+    });
+
+    expect(node.status()).toMatchObject({ state: "stopping", identity: { clusterId: "test" } });
     expect(await node.outcome).toMatchObject({ kind: "failed", reason: "storage" });
   });
 });

@@ -19,6 +19,7 @@ import { SessionStateMachine } from "../../../src/state-machine/sessions/session
 import type { RulesVersions } from "../../../src/state-machine/types.ts";
 import {
   type ApplyOperations,
+  type ClusterRecovery,
   type IdentityAssignment,
   type PersistOperations,
   StorageError,
@@ -208,6 +209,16 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
   async assign(assignment: IdentityAssignment): Promise<void> {
     await this.storage.assign(assignment);
     this.begin();
+  }
+
+  /** Like a real process, this one ends if the write fails, because its node has been stopped. */
+  async recover(recovery: ClusterRecovery): Promise<void> {
+    try {
+      await this.storage.recover(recovery);
+    } catch (error) {
+      this.#fail(error);
+      throw error;
+    }
   }
 
   die(): void {

@@ -19,6 +19,7 @@ const REGRESSIONS: readonly Regression[] = [
   { name: "a member vouches for entries that it has cut off", seed: 1997, profile: "restored" },
   { name: "the last good copy makes room for a damaged snapshot", seed: 210930, profile: "damage" },
   { name: "an old sign of being heard counts as progress", seed: 701840, profile: "slow-syncs" },
+  { name: "a simulated survivor outlives a failed recovery", seed: 2948397, profile: "operator" },
 ];
 
 describe("a bug that the simulator has found", () => {

@@ -271,7 +271,7 @@ export class NodeControl implements ProcessControl {
     await this.#life.parts?.node.close();
     const nowMs = this.#simulation.world.nowUs / 1000;
     const raise = request.raise === undefined ? null : { ...request.raise, nowMs };
-    await storage.recover(planRecovery(storage, { clusterId: request.clusterId, raise }));
+    await this.#life.recover(planRecovery(storage, { clusterId: request.clusterId, raise }));
     this.#simulation.meet(storage);
     this.#isStopping = true;
     this.#life.schedule(this.#simulation.options.tickMs * 1000, () => {
