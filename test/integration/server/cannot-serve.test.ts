@@ -88,9 +88,10 @@ it("the survivor of a lost majority keeps its clients and their serializable rea
   const get = RangeRequest.encode({ key, serializable: true }).finish();
   await eventually(async () => expect(await put()).toMatchObject({ kind: "answered" }));
 
-  for (const peer of [1, 2]) {
-    cluster.network.link(0, peer).pause();
-    cluster.network.link(peer, 0).pause();
+  for (const from of [0, 1, 2]) {
+    for (const to of [0, 1, 2]) {
+      cluster.network.link(from, to).blackHole();
+    }
   }
 
   await eventually(async () =>
@@ -103,7 +104,10 @@ it("the survivor of a lost majority keeps its clients and their serializable rea
     expect(read).toMatchObject({ kind: "answered" });
     await sleep(250);
   }
-  cluster.network.heal();
+  // The new majority must include this member. If the other two formed one without it, they would
+  // serve first, and it would be right to send its clients to them.
+  cluster.network.link(0, 1).heal();
+  cluster.network.link(1, 0).heal();
   await eventually(async () => expect(await put()).toMatchObject({ kind: "answered" }));
   expect(channel.isClosed).toBe(false);
   channel.close();

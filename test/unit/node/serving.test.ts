@@ -117,6 +117,23 @@ describe("without a majority, no member believes that others serve", () => {
     expect(await watch(cluster, survivors, 10 * TIMEOUT)).toEqual(new Set([false]));
   });
 
+  it.each([1, 2])("nor does member %i while it regains the majority", async (survivor) => {
+    const cluster = await GrayCluster.of(3);
+    for (const [id, { transport }] of cluster.members) {
+      transport.loses = () => true;
+      // Slow syncs leave some ticks between the new leader's first message and the first read.
+      cluster.syncTicks.set(id, 2);
+    }
+    await cluster.idle(10 * TIMEOUT);
+
+    for (const id of [1, 2]) {
+      cluster.member(id).transport.loses = ({ to }) => to === 3;
+    }
+
+    expect(await watch(cluster, [survivor], 10 * TIMEOUT)).not.toContain(true);
+    expect(cluster.serving(survivor).kind).toBe("serving");
+  });
+
   it("if all disks stall for good", async () => {
     const cluster = await GrayCluster.of(3);
     for (const id of [1, 2, 3]) {
