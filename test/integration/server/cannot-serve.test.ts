@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { eventually } from "../../support/eventually.ts";
+import { fetchPage } from "../../support/fetch-page.ts";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { startThree } from "./three-members.ts";
@@ -24,7 +25,7 @@ it("a follower that cannot dial its peers sends its clients away, and returns by
   };
   const get = async (serializable: boolean) =>
     await once("/etcdserverpb.KV/Range", RangeRequest.encode({ key, serializable }).finish());
-  const statusOf = async (path: string) => (await fetch(`http://${address}${path}`)).status;
+  const statusOf = async (path: string) => (await fetchPage(`http://${address}${path}`)).status;
   await eventually(async () => expect(await once(...PUT)).toMatchObject({ kind: "answered" }));
   const plain = GrpcChannel.open(address);
   const requiring = GrpcChannel.open(address, { headers: { hasleader: "true" } });
@@ -55,7 +56,12 @@ it("a follower that cannot dial its peers sends its clients away, and returns by
   expect(await get(true)).toMatchObject({ kind: "answered" });
   const pages = ["/livez", "/health?serializable=true", "/readyz"];
   expect(await Promise.all(pages.map(statusOf))).toEqual([200, 200, 503]);
-  expect((await fetch(`http://${address}/livez`)).headers.get("connection")).toBe("close");
+  // The leader's heartbeats pass through this process. While it stalls, as in its first `fetch`,
+  // the member hears nobody who serves, and keeps its connections. `fetchPage` would not do here,
+  // because it asks for the connection to be closed.
+  await eventually(async () =>
+    expect((await fetch(`http://${address}/livez`)).headers.get("connection")).toBe("close"),
+  );
   const returned = GrpcChannel.open(address);
   expect(await returned.unary(...PUT, PATIENT)).toMatchObject(refused);
   await eventually(() => expect(returned.isClosed).toBe(true));
