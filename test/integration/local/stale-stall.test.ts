@@ -3,7 +3,13 @@ import { expect, it, onTestFinished } from "vitest";
 import { untilStuck } from "../../../src/cli/raftctl/status/local-trouble.ts";
 import { parseManifest } from "../../../src/operator/crd/spec.ts";
 import { clusterFolder, runLock } from "../../../src/operator/local-host/local-host.ts";
-import { LocalStore, type PodRecord } from "../../../src/operator/local-host/local-store.ts";
+import {
+  LocalStore,
+  type PodFailure,
+  type PodRecord,
+  type StartedModule,
+} from "../../../src/operator/local-host/local-store.ts";
+import { withModule } from "../../../src/operator/local-host/module-rollout.ts";
 import { freeAddress } from "../../support/free-port.ts";
 import { poll } from "../../support/poll.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
@@ -12,7 +18,23 @@ const KEY = { namespace: "default", name: "it" };
 /** This is longer than the time for which `local up` tolerates a stall. */
 const STALE_MS = 4500;
 
-it("`local up` waits for an automatic replacement while the status still names the crash loop", async () => {
+const EMPTY_TEMPLATE = { args: [], inputHash: "", hash: "" };
+
+function failedPod(failure: PodFailure, module?: StartedModule): PodRecord {
+  return {
+    ordinal: 0,
+    uid: "pod",
+    volumeUid: "volume",
+    template: EMPTY_TEMPLATE,
+    process: null,
+    restarts: 3,
+    failure,
+    module,
+  };
+}
+
+/** Creates the files of a running cluster, whose stall and pods the test sets with `show`. */
+async function createStalledCluster() {
   const raftctl = await RaftctlProcess.create();
   raftctl.allowExits("it-0");
   const ended = new AbortController();
@@ -50,25 +72,18 @@ it("`local up` waits for an automatic replacement while the status still names t
       const ports = { 0: { client: port, peer: port, admin: port, http: port } };
       return { ...state, ports, pods, resource: { ...resource, status } };
     }, signal);
+  return { location: { root: raftctl.root, key: KEY }, store, show, signal };
+}
+
+it("`local up` waits for an automatic replacement while the status still names the crash loop", async () => {
+  const { location, show, signal } = await createStalledCluster();
   let isAnnounced = false;
-  const stuck = untilStuck({ root: raftctl.root, key: KEY }, () => (isAnnounced = true), signal);
+  const stuck = untilStuck(location, () => (isAnnounced = true), signal);
 
   let times = 3;
   await poll("the replacement is announced", async () => {
     const problem = "exited with code 74: IO error: Input/output error";
-    const failure = { problem, exitCode: 74, times: times++ };
-    const template = { args: [], inputHash: "", hash: "" };
-    await show("MemberCrashLooping", [
-      {
-        ordinal: 0,
-        uid: "pod",
-        volumeUid: "volume",
-        template,
-        process: null,
-        restarts: 3,
-        failure,
-      },
-    ]);
+    await show("MemberCrashLooping", [failedPod({ problem, exitCode: 74, times: times++ })]);
     return isAnnounced;
   });
   await show("MemberCrashLooping");
@@ -76,4 +91,24 @@ it("`local up` waits for an automatic replacement while the status still names t
   await show("StepFailed");
 
   expect(await stuck).toMatchObject({ text: "StepFailed" });
+});
+
+it("`local up` blames a corrected module only for the crashes that came after its start", async () => {
+  const { location, store, show, signal } = await createStalledCluster();
+  const wrong = { path: "machine.js", hash: "wrong", rollout: 0 };
+  const corrected = { ...wrong, hash: "corrected", rollout: 1 };
+  const showCrash = (problem: string, times: number, module: StartedModule) =>
+    show("MemberCrashLooping", [failedPod({ problem, exitCode: 70, times }, module)]);
+  await showCrash("an old crash", 5, wrong);
+  await store.change((state) => withModule(state, corrected), signal);
+  const stuck = untilStuck(location, () => undefined, signal);
+
+  await sleep(STALE_MS / 3);
+  await showCrash("an old crash", 6, wrong);
+  await sleep(STALE_MS);
+  await showCrash("an old crash", 6, corrected);
+  await sleep(STALE_MS);
+  await showCrash("a new crash", 7, corrected);
+
+  expect(await stuck).toMatchObject({ pod: "it-0", text: "a new crash" });
 });

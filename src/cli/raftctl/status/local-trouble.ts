@@ -137,6 +137,12 @@ export async function untilStuck(
   let reported: string | null = null;
   for (;;) {
     const cluster = await readCluster(root, key);
+    // A pod keeps its last failure when it restarts, but the new module is not to blame for that.
+    for (const { uid, failure, module } of cluster?.state.pods ?? []) {
+      if (cluster !== null && runsOldModule(cluster.state, module)) {
+        earlier.set(uid, failure?.times);
+      }
+    }
     const troubles =
       cluster === null ? [] : await findTroubles(withoutFailures(cluster, earlier), signal);
     const [ended, ...others] = troubles.filter(
@@ -156,11 +162,10 @@ export async function untilStuck(
     const isReplaced = cluster !== null && isBeingReplaced(cluster);
     // A new module may be what ends a stall, as when a command has crashed every member.
     const isRolling = cluster !== null && isRollingOutModule(cluster.state);
-    // The status may still name the crash loop of a member that is being replaced. A new crash loop
-    // shows as the failure of its pod.
+    // The status may still name the crash loop of a member that is being replaced, or that has just
+    // started with a corrected module. A crash loop that goes on shows as the failure of its pod.
     const stall = cluster?.resource.status?.conditions?.find(({ type }) => type === "Stalled");
-    const staleText: string | null =
-      reported !== null && stall?.reason === "MemberCrashLooping" ? stall.message : null;
+    const staleText = stall?.reason === "MemberCrashLooping" ? stall.message : null;
     const lasting = troubles.find(
       ({ pod, text, timesEnded, exitCode }) =>
         timesEnded === 0 &&
@@ -201,16 +206,14 @@ function isReplacedAutomatically(
 /**
  * Returns the cluster without its old pod failures, so that only new ones remain. `earlier` maps
  * each pod's uid to its number of failures at an earlier time, and a failure is old if that number
- * has not changed, or if the pod has not got the new module yet.
+ * has not changed.
  */
 function withoutFailures(
   cluster: LocalCluster,
   earlier: ReadonlyMap<string, number | undefined>,
 ): LocalCluster {
   const pods = cluster.state.pods.map((pod) =>
-    pod.failure?.times === earlier.get(pod.uid) || runsOldModule(cluster.state, pod.module)
-      ? { ...pod, failure: null }
-      : pod,
+    pod.failure?.times === earlier.get(pod.uid) ? { ...pod, failure: null } : pod,
   );
   return { ...cluster, state: { ...cluster.state, pods } };
 }
