@@ -24,6 +24,7 @@ import type { CommandContext } from "../shell/context.ts";
 import { namespaceOf, requireName, rootFolder } from "../clusters/local-clusters.ts";
 import { planModuleChange } from "./local-module.ts";
 import { announceShrinking } from "./local-shrinking.ts";
+import { checkLoweredSize } from "./local-size.ts";
 import { type ManifestFile, readManifest } from "./manifest-file.ts";
 import { announceRemovals, checkUsers, withUsers } from "./users-apply.ts";
 import { errorCode } from "../../../utils/thrown.ts";
@@ -122,18 +123,15 @@ export async function prepareCluster(
         : applied(merged, scaled(context, merged, replicas), nowMs);
     };
     const { spec } = preview(() => next(before.resource, Date.now()), rethrow);
+    const earlier = isKept ? (before.deleted ?? null) : before.resource;
+    await checkLoweredSize({ folder, name: key.name, before: earlier?.spec, after: spec });
     if (written === null && isNew) {
       const members = spec.replicas === 1 ? "one member" : `${spec.replicas} members`;
       context.terminal.note(
         `${key.name} is ${isKept ? "created again from its kept data" : `new, with ${members}`}`,
       );
     }
-    await announceShrinking(context, {
-      folder,
-      name: key.name,
-      before: isKept ? (before.deleted ?? null) : before.resource,
-      after: spec,
-    });
+    await announceShrinking(context, { folder, name: key.name, before: earlier, after: spec });
     const after = await store
       .change((state) => {
         const nowMs = Date.now();
