@@ -13,10 +13,13 @@ const LATE_MAX_MS = 10_000;
 
 export type FoundAddresses = readonly LookupAddress[];
 
-/** Asks the system for the addresses of a name; may take a minute while DNS is down. */
+/**
+ * Asks the system for the addresses of a name, which may take a minute while DNS is down. With an
+ * error, Node.js passes no addresses at all, although its declarations promise an array.
+ */
 export type NameLookup = (
   name: string,
-  found: (error: NodeJS.ErrnoException | null, addresses: FoundAddresses) => void,
+  found: (error: NodeJS.ErrnoException | null, addresses?: FoundAddresses) => void,
 ) => void;
 
 interface PendingLookup {
@@ -114,7 +117,7 @@ export class PeerNames {
     for (const [name, waiters] of this.#waiting) {
       if (waiters.some(({ isWanted }) => isWanted())) {
         this.#isBusy = true;
-        this.#lookup(name, (error, addresses) => this.#found(name, error, addresses));
+        this.#lookup(name, (error, addresses = []) => this.#found(name, error, addresses));
         return;
       }
       this.#waiting.delete(name);

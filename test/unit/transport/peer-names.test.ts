@@ -3,7 +3,7 @@ import { PeerNames } from "../../../src/transport/peer-names.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
 import { settle } from "../../support/node-harness.ts";
 
-type Found = (error: Error | null, addresses: { address: string; family: number }[]) => void;
+type Found = (error: Error | null, addresses?: { address: string; family: number }[]) => void;
 
 /** DNS that answers when the test says so. */
 function createNames() {
@@ -30,7 +30,7 @@ function createNames() {
   const answer = (result: string | Error): void => {
     const found = open.shift();
     if (result instanceof Error) {
-      found?.(result, []);
+      found?.(result);
     } else {
       found?.(null, [{ address: result, family: 4 }]);
     }
