@@ -1,5 +1,6 @@
-import type { Socket } from "node:net";
+import type { LookupFunction } from "node:net";
 import { connect, type SecureContext, type TLSSocket } from "node:tls";
+import type { HostPort } from "../utils/host-port.ts";
 import type { Credentials } from "./certificate-folder.ts";
 import { expectOneOf } from "./certificate-hosts.ts";
 import { createTrustingContext } from "./trusting-context.ts";
@@ -32,15 +33,18 @@ export function secureContextOf(credentials: Credentials): SecureContext {
 }
 
 /**
- * Starts TLS on a connection to another member. Data that is written to the returned socket is held
+ * Opens a TLS connection to another member. Data that is written to the returned socket is held
  * back until the handshake is complete.
+ *
+ * TLS must open the connection itself. To try a name's second address, Node.js replaces the handle
+ * of a socket, and the process dies of SIGSEGV if TLS has wrapped that socket beforehand.
  */
-export function secureSocket(
-  socket: Socket,
+export function connectSecurely(
+  target: HostPort & { readonly lookup: LookupFunction },
   { credentials, hosts }: Extract<OutgoingSecurity, { kind: "tls" }>,
 ): TLSSocket {
   return connect({
-    socket,
+    ...target,
     secureContext: secureContextOf(credentials),
     checkServerIdentity: expectOneOf(hosts),
     ALPNProtocols: ["h2"],

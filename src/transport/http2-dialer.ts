@@ -1,5 +1,5 @@
 import type { Buffer } from "node:buffer";
-import { Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import { TRANSPORT } from "../gen/methods.ts";
 import { decodeStatusMessage, messagePrefix } from "../grpc/grpc-wire.ts";
 import {
@@ -9,7 +9,7 @@ import {
 } from "../grpc/http2/client-stream.ts";
 import { SlabPool } from "../grpc/http2/slab-pool.ts";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
-import { type OutgoingSecurity, secureSocket } from "../tls/secure-socket.ts";
+import { connectSecurely, type OutgoingSecurity } from "../tls/secure-socket.ts";
 import { totalBytes } from "../utils/bytes.ts";
 import { type HostPort, parseHostPort } from "../utils/host-port.ts";
 import { SystemClock } from "../utils/clock.ts";
@@ -146,7 +146,7 @@ class Http2PeerCall implements PeerCall, ClientStreamListener {
   readonly isOutdated: () => boolean;
   readonly #address: string;
   readonly #listener: PeerCallListener;
-  readonly #socket = new Socket();
+  readonly #socket: Socket;
   readonly #stream: ClientStream;
   readonly #answers = new GrpcAnswerReader({ answerBytesMax: ANSWER_BYTES_MAX });
   /**
@@ -169,17 +169,22 @@ class Http2PeerCall implements PeerCall, ClientStreamListener {
     this.isOutdated = dependencies.isOutdated;
     this.#address = options.address;
     this.#listener = dependencies.listener;
-    const socket = this.#socket;
-    socket.setNoDelay(true);
+    let isClosed = (): boolean => false;
     // Connect with a custom DNS lookup. It resolves the peer's host name again for each connection,
     // and falls back to the peer's last known IP address if DNS fails.
-    socket.connect({
+    const target = {
       ...options.endpoint,
       lookup: dependencies.names.lookupFor({
         lastHost: options.lastHost ?? null,
-        isWanted: () => !socket.destroyed,
+        isWanted: () => !isClosed(),
       }),
-    });
+    };
+    const { security } = options;
+    const socket = security.kind === "tls" ? connectSecurely(target, security) : connect(target);
+    isClosed = () => socket.destroyed;
+    // Each address is tried with a new handle, which does not inherit this setting.
+    socket.once("connect", () => socket.setNoDelay(true));
+    this.#socket = socket;
     this.#stream = new ClientStream(
       {
         fields: [
@@ -192,11 +197,7 @@ class Http2PeerCall implements PeerCall, ClientStreamListener {
           { name: "authorization", value: options.authorization },
         ],
       },
-      {
-        socket: options.security.kind === "tls" ? secureSocket(socket, options.security) : socket,
-        slabs: dependencies.slabs,
-        listener: this,
-      },
+      { socket, slabs: dependencies.slabs, listener: this },
     );
   }
 
