@@ -16,7 +16,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: kubectl
 ---
 # Generated from src/operator/crd/raftcluster.yaml by scripts/gen-definition.mjs: change that and run npm run gen.
@@ -3106,7 +3106,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
@@ -3121,7 +3121,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -3139,7 +3139,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups: [raft.crabmq.io]
@@ -3234,7 +3234,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -3253,7 +3253,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   # The permission to create cannot be limited to a name.
@@ -3278,7 +3278,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -3298,7 +3298,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: kubectl
     raft.crabmq.io/operator: "raft-operator"
 spec:
@@ -3321,7 +3321,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.6.0"
+    app.kubernetes.io/version: "0.7.0"
     app.kubernetes.io/managed-by: kubectl
 spec:
   replicas: 2
@@ -3337,7 +3337,7 @@ spec:
         app.kubernetes.io/instance: raft-operator
         app.kubernetes.io/managed-by: kubectl
         app.kubernetes.io/name: raft-operator
-        app.kubernetes.io/version: 0.6.0
+        app.kubernetes.io/version: 0.7.0
     spec:
       serviceAccountName: "raft-operator"
       enableServiceLinks: false
@@ -3353,11 +3353,11 @@ spec:
       terminationGracePeriodSeconds: 45
       containers:
         - name: operator
-          image: "raftcluster:0.6.0"
+          image: "raftcluster:0.7.0"
           imagePullPolicy: IfNotPresent
           command: [raft-operator]
           args:
-            - --default-node-image=raftcluster:0.6.0
+            - --default-node-image=raftcluster:0.7.0
             - --lease-name=raft-operator
             - --lease-namespace=$(POD_NAMESPACE)
             - --listen-http=[::]:8080

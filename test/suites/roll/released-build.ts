@@ -39,6 +39,11 @@ export const RELEASES: readonly Release[] = [
     formatVersionMax: 17,
     backups: "timelines",
   },
+  {
+    commit: "ae8b5adacb303b9a528133ac68ac8c7cd5e08652",
+    formatVersionMax: 18,
+    backups: "timelines",
+  },
 ];
 
 /**

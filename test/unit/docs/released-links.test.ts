@@ -95,6 +95,16 @@ const RELEASED_LINKS: readonly (readonly [commit: string, links: readonly string
       "docs/weaknesses.md#large-revisions-reach-a-watch-in-parts",
     ],
   ],
+  [
+    "ae8b5ad",
+    [
+      "docs/decisions/syncs.md",
+      "docs/extending/http.md",
+      "docs/reference/alerts.md#raftcareplaced",
+      "docs/reference/alerts.md#rafthistorycompactedearly",
+      "docs/reference/alerts.md#raftindexfailed",
+    ],
+  ],
 ];
 
 it("lists the links of every release", () => {
