@@ -103,6 +103,7 @@ export async function tryReleasedPrograms(project: Project): Promise<void> {
   await project.shell.run(`node ${folder}/exports.js`);
   await project.shell.run(`node ${folder}/later-exports.js`);
   await project.shell.run(`node ${folder}/definition-exports.js`);
+  await project.shell.run(`node ${folder}/index-exports.js`);
   assert.match(
     await project.shell.run(`node ${folder}/three-nodes.js`),
     /^(entry \d+: applied\n){3}(node \d, (leader|follower): hits = 3\n){3}$/,
