@@ -44,3 +44,11 @@ jobs:
         env:
           SHARD: ${{ matrix.shard }}
         run: sudo --set-home env "PATH=$PATH" .ci/run --full "$SHARD"
+      - name: Keep the logs of a failed round of trouble
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: logs-${{ matrix.shard }}
+          path: .e2e/
+          include-hidden-files: true
+          if-no-files-found: ignore

@@ -221,6 +221,14 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
   "e2e-scaling": [scenarios("scaling", 25)],
   "e2e-failures": [scenarios("failures", 25)],
   "e2e-zones": [scenarios("zones", 25)],
+  "e2e-trouble": [
+    step(
+      "group trouble",
+      30,
+      `RAFT_TROUBLE_COMMIT="$(git rev-parse HEAD)" ${npm("e2e --group trouble")}`,
+      ...FOR_SCENARIOS,
+    ),
+  ],
   "e2e-oldest": [
     step(
       "group smoke",

@@ -1,6 +1,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Kubernetes } from "./kubernetes.ts";
 
+const RETRY_MS = 500;
+
 /** Hands over each line that `kubectl get --watch` prints, until it is disposed. */
 export class KubectlWatch {
   readonly #command: Kubernetes["command"];
@@ -43,9 +45,12 @@ export class KubectlWatch {
       }
     });
     child.on("close", () => {
-      if (this.#child === child) {
-        this.#follow();
-      }
+      // While the API server is down, kubectl ends at once.
+      setTimeout(() => {
+        if (this.#child === child) {
+          this.#follow();
+        }
+      }, RETRY_MS).unref();
     });
   }
 }

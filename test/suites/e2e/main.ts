@@ -13,6 +13,8 @@
  * it from the Dockerfile. RAFT_E2E_ETCDCTL_IMAGE names an image with etcdctl in its PATH; the test
  * cluster builds one, and other clusters pull the image that the manual uses.
  *
+ * The group `trouble` takes its seeds from the variables that trouble/README.md describes.
+ *
  * Exit codes: 0 all passed, 1 something failed, 77 nothing could be run here.
  */
 import { randomUUID } from "node:crypto";
@@ -21,6 +23,7 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { findTool } from "../../../scripts/tools.mjs";
 import { readVersion } from "../../../src/process/version.ts";
+import { ExitWatch } from "./exit-watch.ts";
 import { Kubernetes } from "./kubernetes.ts";
 import { Operator } from "./operator.ts";
 import { chooseScenarios } from "./scenario-groups.ts";
@@ -119,7 +122,11 @@ async function runOn(input: {
   }
   const hadDefinition =
     (await kubernetes.get("crd", { name: "raftclusters.raft.crabmq.io" })) !== null;
-  const suite = new Suite({ runId, root: ROOT, images }, { kubernetes, operator, testCluster });
+  using exits = new ExitWatch(kubernetes);
+  const suite = new Suite(
+    { runId, root: ROOT, images },
+    { kubernetes, operator, exits, testCluster },
+  );
   await suite.createNamespace(operator.namespace);
   try {
     const { passed, failures, skipped } = await suite.run(input.scenarios, input.signal);

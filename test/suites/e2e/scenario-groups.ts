@@ -73,6 +73,11 @@ import { SUSPENSION } from "./scenarios/suspension.ts";
 import { TENANT_BACKUPS } from "./scenarios/tenant-backups.ts";
 import { TENANT_REVOCATION, TENANTS } from "./scenarios/tenants.ts";
 import { TLS } from "./scenarios/tls.ts";
+import {
+  RANDOM_TROUBLE,
+  RESTART_BESIDE_PENDING,
+  RESTART_WITHOUT_A_ZONE,
+} from "./scenarios/trouble.ts";
 import { SECOND_OPERATOR, SLEEPING_OPERATOR, TWO_OPERATORS } from "./scenarios/two-operators.ts";
 import { USERS_BY_ETCDCTL, USERS_PAGE } from "./scenarios/users-page.ts";
 import { USERS } from "./scenarios/users.ts";
@@ -92,7 +97,15 @@ import { ZONE_SCENARIOS } from "./scenarios/zones.ts";
  */
 export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
   upgrades: [...RELEASE_UPGRADES, OPERATOR_UPGRADE],
-  smoke: [SAMPLE, SCALE_AND_BACK, PRODUCTION, REQUESTED_REPLACEMENT, RESTORE_IN_PLACE, LOST_QUORUM],
+  smoke: [
+    SAMPLE,
+    SCALE_AND_BACK,
+    PRODUCTION,
+    REQUESTED_REPLACEMENT,
+    RESTORE_IN_PLACE,
+    LOST_QUORUM,
+    RESTART_BESIDE_PENDING,
+  ],
   manual: [
     FULL_SAMPLE,
     USERS_PAGE,
@@ -132,7 +145,8 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
     EXIT_REASONS,
     DNS_OUTAGE,
   ],
-  zones: [...ZONE_SCENARIOS, ...OTHER_REPLACEMENTS],
+  zones: [...ZONE_SCENARIOS, RESTART_WITHOUT_A_ZONE, ...OTHER_REPLACEMENTS],
+  trouble: RANDOM_TROUBLE,
   access: [TLS, USERS, TENANTS, TENANT_REVOCATION, CREDENTIAL_ROTATION, TENANT_BACKUPS],
   mirrors: [
     MIRROR_MIGRATION,

@@ -1,3 +1,4 @@
+import type { ExitWatch } from "./exit-watch.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { Operator } from "./operator.ts";
 import type { TestCluster } from "./test-cluster.ts";
@@ -16,6 +17,8 @@ export interface ScenarioContext {
    * stopped.
    */
   readonly testCluster: TestCluster | null;
+  /** A crash of one of our programs fails the scenario, unless it is announced here. */
+  readonly exits: Pick<ExitWatch, "expect" | "check">;
   readonly images: Images;
   /** The folder of the repository. */
   readonly root: string;

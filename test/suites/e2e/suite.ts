@@ -1,4 +1,5 @@
 import { printDiagnostics } from "./diagnostics.ts";
+import type { ExitWatch } from "./exit-watch.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { Operator } from "./operator.ts";
 import type { Images, Scenario, ScenarioContext } from "./scenario.ts";
@@ -13,6 +14,7 @@ export interface SuiteOptions {
 export interface SuiteDependencies {
   readonly kubernetes: Kubernetes;
   readonly operator: Operator;
+  readonly exits: ExitWatch;
   readonly testCluster: TestCluster | null;
 }
 
@@ -39,7 +41,7 @@ export class Suite {
    * run.
    */
   async run(scenarios: readonly Scenario[], signal: AbortSignal): Promise<SuiteResult> {
-    const { kubernetes, operator } = this.#dependencies;
+    const { kubernetes, operator, exits } = this.#dependencies;
     let passed = 0;
     const failures: string[] = [];
     let skipped = 0;
@@ -57,16 +59,21 @@ export class Suite {
       console.log(`\n== ${scenario.name}`);
       const started = performance.now();
       const first = this.#namespaces.length;
-      try {
-        await scenario.run(context);
+      const errors: string[] = [];
+      const fail = (error: unknown): void => void errors.push(describe(error));
+      await scenario.run(context).catch(fail);
+      const namespaces = this.#namespaces.slice(first);
+      await exits.endScenario(namespaces).catch(fail);
+      if (errors.length === 0) {
         passed += 1;
         console.log(`   passed in ${secondsSince(started)}`);
-      } catch (error) {
-        failures.push(`${scenario.name}\n   after ${secondsSince(started)}: ${describe(error)}`);
-        console.log(`   FAILED after ${secondsSince(started)}: ${describe(error)}`);
-        await printDiagnostics({ kubernetes, operator, namespaces: this.#namespaces.slice(first) });
+      } else {
+        const outcome = `after ${secondsSince(started)}: ${errors.join("\n   ")}`;
+        failures.push(`${scenario.name}\n   ${outcome}`);
+        console.log(`   FAILED ${outcome}`);
+        await printDiagnostics({ kubernetes, operator, namespaces });
       }
-      await this.#deleteNamespaces(this.#namespaces.slice(first));
+      await this.#deleteNamespaces(namespaces);
     }
     return { passed, failures, skipped };
   }

@@ -56,6 +56,16 @@ export class TestCluster {
     await this.#call(["mend", String(machine)], 30_000);
   }
 
+  /** Sends SIGKILL to a container if it runs. This needs neither the network nor the API server. */
+  async kill(containerId: string): Promise<void> {
+    await this.#call(["kill", containerId], 60_000);
+  }
+
+  /** Copies the logs of the cluster's programs and of its present pods into a folder. */
+  async copyLogs(folder: string): Promise<void> {
+    await this.#call(["logs", folder], 120_000);
+  }
+
   /**
    * Drops the packets that a pod sends to this port of pods on other machines, until the result is
    * disposed. Connections to the pod keep working.

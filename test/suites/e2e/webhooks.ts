@@ -118,7 +118,7 @@ export class Webhooks implements AsyncDisposable {
 }
 
 /** A certificate for this address, signed with its own key. */
-async function certify(
+export async function certify(
   address: string,
 ): Promise<{ readonly certificate: string; readonly key: string }> {
   const folder = await createTempFolder("webhook-");

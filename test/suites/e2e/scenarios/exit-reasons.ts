@@ -1,6 +1,7 @@
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { claimName, podOrdinal, selectorText } from "../../../../src/operator/crd/names.ts";
+import { EXIT_CODE } from "../../../../src/cli/exit-codes.ts";
 import { type ClusterRef, patchSpec, raftCluster, waitReady } from "../clients.ts";
 import { ConditionWatch } from "../condition-watch.ts";
 import { type PodObject, waitFor } from "../kubernetes.ts";
@@ -36,6 +37,7 @@ export const EXIT_REASONS: Scenario = {
     });
 
     await step("Degraded quotes why the node exits, also while it starts again", async () => {
+      context.exits.expect({ program: "member", code: EXIT_CODE.configuration });
       await patchSpec(context, cluster, { image: BROKEN_IMAGE });
       const messages = await watching(context, cluster, async (watch) => {
         await restartsOf(context, cluster, 3);

@@ -3,6 +3,7 @@ import { fetchPage } from "../../../support/fetch-page.ts";
 import { poll } from "../../../support/poll.ts";
 import { writeToBoth } from "../acknowledged-writes.ts";
 import { whyNoApiServer } from "../control-plane.ts";
+import { KILLED } from "../exit-watch.ts";
 import { waitFor } from "../kubernetes.ts";
 import { blockWith, MirrorBench, WAIT_MAX_MS, WITH_USERS } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
@@ -18,6 +19,8 @@ export const MIRROR_CRASHES: Scenario = {
 };
 
 async function crashEverywhere(bench: MirrorBench): Promise<void> {
+  bench.context.exits.expect({ program: "operator", code: KILLED });
+  bench.context.exits.expect({ program: "raftctl", code: KILLED });
   const { step } = bench.context;
   await using etcd = await startSourceEtcd(bench.context);
   check((await etcd.client.put("first")) === "OK", "etcd refuses a write");

@@ -1,5 +1,6 @@
 import { claimName, podName } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, scale, waitReady, type ClusterRef } from "../clients.ts";
+import { KILLED } from "../exit-watch.ts";
 import { conditionOf, waitFor } from "../kubernetes.ts";
 import { checkConfigurations, podsOf } from "../membership-watch.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
@@ -38,6 +39,7 @@ export const OPERATOR_CRASHES_REPAIR: Scenario = {
   name: "the operator killed at every step of a replacement and of an undone addition",
   run: async (context) => {
     const { kubernetes, operator, step } = context;
+    context.exits.expect({ program: "operator", code: KILLED });
     const cluster = { namespace: await context.createNamespace("repair"), name: "repair" };
     await step("three members", async () => {
       await kubernetes.apply(

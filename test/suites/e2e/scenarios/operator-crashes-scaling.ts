@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { adminAddress, podName } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, scale, waitReady, type ClusterRef } from "../clients.ts";
+import { KILLED } from "../exit-watch.ts";
 import { checkConfigurations, podsOf } from "../membership-watch.ts";
 import { waitFor } from "../kubernetes.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
@@ -33,6 +34,7 @@ export const OPERATOR_CRASHES_SCALING: Scenario = {
   name: "the operator killed at every step of a scale out and of a scale in",
   run: async (context) => {
     const { kubernetes, operator, step } = context;
+    context.exits.expect({ program: "operator", code: KILLED });
     const cluster = { namespace: await context.createNamespace("crashes"), name: "crashes" };
     await step("three members", async () => {
       await kubernetes.apply(raftCluster(cluster, { replicas: 3 }));

@@ -1,4 +1,5 @@
 import { expectValue, put, raftCluster, waitReady } from "../clients.ts";
+import { KILLED } from "../exit-watch.ts";
 import { type Kubernetes, waitFor } from "../kubernetes.ts";
 import type { Operator } from "../operator.ts";
 import { check, type Scenario } from "../scenario.ts";
@@ -27,6 +28,7 @@ export const OPERATOR_CRASHES: Scenario = {
   name: "the operator killed at every step of bootstrap",
   run: async (context) => {
     const { kubernetes, operator, step } = context;
+    context.exits.expect({ program: "operator", code: KILLED });
     const namespace = await context.createNamespace("crash");
     try {
       await operator.scale(0);

@@ -4,7 +4,7 @@ import { GetObjectCommand } from "@aws-sdk/client-s3";
 import { selectorText } from "../../../../src/operator/crd/names.ts";
 import type { S3Server } from "../../../support/s3-server.ts";
 import { backupWith, BUCKET, hasEnded, withS3Server } from "../backups.ts";
-import type { ClusterRef } from "../clients.ts";
+import { type ClusterRef, scale } from "../clients.ts";
 import { checkSpread, ZONE } from "../placement.ts";
 import { type PodObject, waitFor } from "../kubernetes.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
@@ -60,23 +60,15 @@ async function followPage(
     await writeFile(join(folder, "stored"), await Body.transformToByteArray());
     await run("age --decrypt -i backup.key -o plain stored\ngrep --quiet app/greeting plain");
   });
-  await step("with only two zones, a member stays Pending instead of sharing a zone", () =>
+  await step("with only two zones, a new member stays Pending instead of sharing a zone", () =>
     checkTwoZonesRefused(context, cluster),
   );
 }
 
 /** The default anti-affinity also spreads the members, so only this check tests the constraint. */
 async function checkTwoZonesRefused(context: ScenarioContext, cluster: ClusterRef): Promise<void> {
-  const { kubernetes } = context;
   await setZones(context, ["a", "b", "b"]);
-  const [machine] = await kubernetes.list("nodes", { selector: `${ZONE}=b` });
-  await kubernetes.kubectl([
-    "delete",
-    "pods",
-    `--namespace=${cluster.namespace}`,
-    `--selector=${selectorText(cluster.name)}`,
-    `--field-selector=spec.nodeName=${machine?.metadata.name}`,
-  ]);
+  await scale(context, cluster, 4);
   await waitFor("the scheduler to refuse the member", WAIT_MAX_MS, async () => {
     const statuses = (await membersOf(context, cluster)).map(({ status }) => status);
     return JSON.stringify(statuses).includes("topology spread constraints") ? true : null;

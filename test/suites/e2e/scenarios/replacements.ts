@@ -2,6 +2,7 @@ import type { RaftCluster } from "../../../../src/operator/crd/api-types.ts";
 import { podName, selectorText } from "../../../../src/operator/crd/names.ts";
 import { REPLACE_MEMBER } from "../../../../src/operator/crd/replace-request.ts";
 import { DATA_PATH } from "../../../../src/operator/kubernetes-host/manifests/pod-template.ts";
+import { EXIT_CODE } from "../../../../src/cli/exit-codes.ts";
 import { type ClusterRef, patchSpec, untilCluster, waitReady } from "../clients.ts";
 import { conditionOf, waitFor } from "../kubernetes.ts";
 import { moveOperatorOff, withoutMachines } from "../machines.ts";
@@ -32,6 +33,7 @@ export const REQUESTED_REPLACEMENT: Scenario = underWrites(
         );
       }),
     );
+    context.exits.expect({ program: "member", code: EXIT_CODE.io });
     await step("a disk that fails with I/O errors", () =>
       expectReplaced(context, cluster, 1, async () => {
         await patchSpec(context, cluster, { membership: { autoReplace: { failingDisks: true } } });

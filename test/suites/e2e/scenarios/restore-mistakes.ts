@@ -1,5 +1,6 @@
 import { backUpToVolume } from "../backups.ts";
 import { messageWith, waitReady } from "../clients.ts";
+import { KILLED } from "../exit-watch.ts";
 import { waitFor } from "../kubernetes.ts";
 import { MirrorBench, WAIT_MAX_MS, WITH_USERS } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
@@ -12,6 +13,7 @@ export const RESTORE_MISTAKES: Scenario = {
 };
 
 async function makeMistakes(bench: MirrorBench): Promise<void> {
+  bench.context.exits.expect({ program: "operator", code: KILLED });
   const { context } = bench;
   const { step, operator, kubernetes } = context;
   const cluster = bench.ref("demo");

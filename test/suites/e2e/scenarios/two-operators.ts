@@ -1,5 +1,6 @@
 import { raftCluster, scale, waitReady, type ClusterRef } from "../clients.ts";
 import type { RaftClusterStatus } from "../../../../src/operator/crd/api-types.ts";
+import { KILLED } from "../exit-watch.ts";
 import { isPodReady, waitFor } from "../kubernetes.ts";
 import { checkConfigurations, MembershipWatch, podsOf } from "../membership-watch.ts";
 import type { Operator, OperatorLeader } from "../operator.ts";
@@ -11,6 +12,7 @@ export const TWO_OPERATORS: Scenario = {
   name: "two operators, the leader killed during bootstrap",
   run: async (context) => {
     const { kubernetes, operator, step } = context;
+    context.exits.expect({ program: "operator", code: KILLED });
     const namespace = await context.createNamespace("leader");
 
     const first = await step("two replicas, one leads", async () => {
