@@ -3,6 +3,7 @@ import {
   ARCHIVE_LABEL,
   archiveName,
   CLIENT_OF_LABEL,
+  CONTAINER_NAME,
   HTTP_PORT,
   PEER_PORT,
   TEMPLATE_HASH_ANNOTATION,
@@ -133,7 +134,7 @@ export function buildArchiveDeployment(
 
 function writesPlaintext(deployment: Deployment | null): boolean {
   return (deployment?.spec?.template?.spec?.containers ?? []).some(
-    (container) => !(container.args ?? []).includes(ENCRYPTION_OPTION),
+    ({ name, args = [] }) => name === CONTAINER_NAME && !args.includes(ENCRYPTION_OPTION),
   );
 }
 

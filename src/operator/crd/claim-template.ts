@@ -1,10 +1,12 @@
 import type { RaftCluster } from "./api-types.ts";
 import { quantityValue } from "./schema.ts";
 
-/** The claims that a StatefulSet creates for new pods. */
+/** The claims that the operator has asked a StatefulSet to create for new pods. */
 export interface ClaimTemplateFacts {
   readonly storageClassName: string | null;
   readonly bytes: number | null;
+  /** The StorageClass that admission has put in the place of the requested one, if it has. */
+  readonly admittedClassName?: string | null;
 }
 
 /** Whether a StatefulSet with this claim template has to be recreated for the spec. */

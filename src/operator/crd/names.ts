@@ -50,6 +50,11 @@ export const NODE_IMAGES_ANNOTATION = "raft.crabmq.io/node-images";
  */
 export const FIRST_ORDINAL_ANNOTATION = "raft.crabmq.io/first-ordinal";
 /**
+ * An annotation on the StatefulSet or on a volume claim. It records what the operator has requested
+ * for fields that admission may have changed.
+ */
+export const REQUESTED_ANNOTATION = "raft.crabmq.io/requested";
+/**
  * An annotation on the admin token's Secret, which also lists the clusters that were replaced after
  * losing their quorum. It holds the resource version that the Secret had when a cluster was last
  * added to that list.

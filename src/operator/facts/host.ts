@@ -54,6 +54,11 @@ export interface VolumeObservation {
     readonly storageClassName: string | null;
     /** True if the claim is still waiting for a new, empty volume. */
     readonly isUnused: boolean;
+    /**
+     * True if the claim was created after the present StatefulSet. If it differs from the claim
+     * template, admission has changed it, and would change the next claim too.
+     */
+    readonly isFromTemplate?: boolean;
   };
 }
 
@@ -182,7 +187,7 @@ export interface WorkloadObservation {
   readonly nodeImages: NonNullable<RaftClusterStatus["nodeImages"]> | null;
   /** True if the StatefulSet is being deleted, but something such as a finalizer still keeps it. */
   readonly terminating: boolean;
-  /** The image in the StatefulSet's pod template. */
+  /** The image that the operator has requested for the pods, before admission has changed it. */
   readonly image: string;
   /**
    * True if the StatefulSet has the pod template that the operator would write for the current spec

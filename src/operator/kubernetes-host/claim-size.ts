@@ -1,9 +1,10 @@
 import type { GrowthProblem } from "../facts/host.ts";
 import { HostError } from "../crd/host-error.ts";
-import { claimOrdinal, podName } from "../crd/names.ts";
+import { claimOrdinal, podName, REQUESTED_ANNOTATION } from "../crd/names.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { describeRef, type ObjectRef, trueConditionOf } from "../kube-runtime/kube-object.ts";
 import { quantityValue } from "../crd/schema.ts";
+import { parseJson, textAt } from "../../utils/json.ts";
 import { eventsOf } from "./object-events.ts";
 import type { Claim, Pod } from "../kube-runtime/kube-types.ts";
 
@@ -19,12 +20,25 @@ const CANNOT_EXPAND = /must support resize|only dynamically provisioned/;
 /** @throws HostError INVALID, with what the user can do, if the claim cannot have this size. */
 export async function resizeClaim(
   client: KubeClient,
-  ref: ObjectRef,
+  ref: ObjectRef<Claim>,
   { uid, size, signal }: { readonly uid: string; readonly size: string; signal: AbortSignal },
 ): Promise<void> {
   try {
     const spec = { resources: { requests: { storage: size } } };
-    await client.mergePatch(ref, { metadata: { uid }, spec }, signal);
+    const stored = await client.mergePatch(ref, { metadata: { uid }, spec }, signal);
+    const admitted = stored.spec?.resources?.requests?.["storage"];
+    // The API server rounds fractions up, so whole bytes are compared.
+    const surplus = Math.ceil(quantityValue(admitted) ?? 0) - Math.ceil(quantityValue(size) ?? 0);
+    if (surplus < 0) {
+      throw new HostError(
+        `admission lowers spec.resources.requests.storage of ${describeRef(ref)} from ${size} to ${admitted}: change the webhook or policy that does this, or lower spec.storage.size`,
+        { code: "INVALID", what: "spec.storage.size" },
+      );
+    }
+    if (surplus > 0) {
+      const annotations = { [REQUESTED_ANNOTATION]: JSON.stringify({ size, admitted }) };
+      await client.mergePatch(ref, { metadata: { uid, annotations } }, signal);
+    }
   } catch (error) {
     if (error instanceof HostError && CANNOT_EXPAND.test(error.message)) {
       throw new HostError(
@@ -35,6 +49,16 @@ export async function resizeClaim(
     }
     throw error;
   }
+}
+
+/**
+ * Returns the size that a claim requests. If admission has raised the operator's request, the
+ * original counts, or the operator would try to lower it again and again.
+ */
+export function requestedBytesOf({ metadata, spec }: Claim): number | null {
+  const stored = spec?.resources?.requests?.["storage"];
+  const record = parseJson(metadata.annotations?.[REQUESTED_ANNOTATION] ?? "null");
+  return quantityValue(textAt(record, "admitted") === stored ? textAt(record, "size") : stored);
 }
 
 /**

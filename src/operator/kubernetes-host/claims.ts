@@ -1,11 +1,9 @@
 import type { RaftCluster } from "../crd/api-types.ts";
 import { MEMBERS_MAX } from "../crd/api-types.ts";
 import { claimName, selectorText } from "../crd/names.ts";
-import { quantityValue } from "../crd/schema.ts";
-import type { ClaimTemplateFacts } from "../crd/claim-template.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { VOLUME_CLAIMS } from "../kube-runtime/kube-kinds.ts";
-import type { Claim, StatefulSet } from "../kube-runtime/kube-types.ts";
+import type { Claim } from "../kube-runtime/kube-types.ts";
 
 /**
  * Lists the volume claims of a cluster. Claims without the cluster's label count too, because a
@@ -34,15 +32,6 @@ export async function listClaims(
     ),
   );
   return [...labelled.items, ...found.flatMap(({ items }) => items)];
-}
-
-/** Describes the claims that a StatefulSet creates for new pods. */
-export function claimTemplateOf(statefulSet: StatefulSet): ClaimTemplateFacts {
-  const [claim] = statefulSet.spec?.volumeClaimTemplates ?? [];
-  return {
-    storageClassName: claim?.spec?.storageClassName ?? null,
-    bytes: quantityValue(claim?.spec?.resources?.requests?.["storage"]),
-  };
 }
 
 /**

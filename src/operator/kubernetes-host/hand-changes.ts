@@ -1,11 +1,18 @@
 import { CLAIM_RETENTION, UPDATE_STRATEGY } from "./manifests/stateful-set.ts";
 import { isRecord, parseJson, valueAt } from "../../utils/json.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
+import { CONTAINER_NAME } from "../crd/names.ts";
 import { KUBE_CLIENT_DEFAULTS } from "../kube-runtime/kube-client.ts";
-import { RESTARTED_AT } from "./observation.ts";
 import { isOwned } from "./owned-objects.ts";
 import { requestedFirstOrdinal } from "./pod-range.ts";
+import { requestOf, valuesOf } from "./request-record.ts";
 import type { ManagedFieldsEntry, StatefulSet } from "../kube-runtime/kube-types.ts";
+
+/**
+ * The pod template annotation that `kubectl rollout restart` sets. The command changes nothing
+ * else.
+ */
+export const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 
 /**
  * The most fields that are named when the operator reports manual changes to the StatefulSet's pod
@@ -19,6 +26,23 @@ const FIELDS_MAX = 5;
  * the operator's field manager name.
  */
 export function fieldsSetByHand(statefulSet: StatefulSet, owner: string): readonly string[] {
+  return foreignFields(statefulSet, owner).slice(0, FIELDS_MAX);
+}
+
+/**
+ * Whether somebody has replaced the requested image, as `kubectl set image` does. That makes them
+ * the field's manager, whereas a change by admission leaves the field to the operator.
+ */
+export function isImageSetByHand(statefulSet: StatefulSet): boolean {
+  return (
+    valuesOf(statefulSet).image !== requestOf(statefulSet).image &&
+    foreignFields(statefulSet, KUBE_CLIENT_DEFAULTS.fieldOwner).includes(
+      `spec.template.spec.containers[${CONTAINER_NAME}].image`,
+    )
+  );
+}
+
+function foreignFields(statefulSet: StatefulSet, owner: string): readonly string[] {
   const owned = (isOurs: boolean): readonly string[] =>
     (statefulSet.metadata.managedFields ?? [])
       .filter((entry) => (entry.manager === owner) === isOurs)
@@ -27,7 +51,7 @@ export function fieldsSetByHand(statefulSet: StatefulSet, owner: string): readon
   const theirs = owned(false).filter(
     (field) => !ours.has(field) && !field.endsWith(`.${RESTARTED_AT}`),
   );
-  return [...new Set(theirs)].slice(0, FIELDS_MAX);
+  return [...new Set(theirs)];
 }
 
 /**
@@ -76,11 +100,16 @@ export function undoingPatch(statefulSet: StatefulSet): Readonly<Record<string, 
     spec?.updateStrategy?.type === "RollingUpdate" || isRecord(spec?.updateStrategy?.rollingUpdate);
   const retention = spec?.persistentVolumeClaimRetentionPolicy;
   const deletesVolumes = [retention?.whenDeleted, retention?.whenScaled].includes("Delete");
+  // A `minReadySeconds` without a manager comes from admission. It stays, because it would come
+  // back with every write and endangers no member.
+  const isDelayAdmitted = statefulSet.metadata.managedFields?.every(
+    ({ fieldsV1 }) => valueAt(fieldsV1, "f:spec", "f:minReadySeconds") === undefined,
+  );
   const patch = {
     ...(isRolling ? { updateStrategy: { ...UPDATE_STRATEGY, rollingUpdate: null } } : {}),
     ...(deletesVolumes ? { persistentVolumeClaimRetentionPolicy: CLAIM_RETENTION } : {}),
     ...(startsElsewhere ? { ordinals: start === null ? null : { start } } : {}),
-    ...((spec?.minReadySeconds ?? 0) === 0 ? {} : { minReadySeconds: null }),
+    ...((spec?.minReadySeconds ?? 0) === 0 || isDelayAdmitted ? {} : { minReadySeconds: null }),
   };
   return Object.keys(patch).length === 0 ? null : patch;
 }

@@ -45,6 +45,7 @@ import {
   VOLUME_CLAIMS,
 } from "../kube-runtime/kube-kinds.ts";
 import { describeRef, type ObjectRef, type ResourceKind } from "../kube-runtime/kube-object.ts";
+import { differenceClause, successorOf } from "./admitted-placement.ts";
 import { CertificateSecrets } from "./certificate-secrets.ts";
 import { whyNotGrowing, podsToRemount, resizeClaim } from "./claim-size.ts";
 import { listClaims } from "./claims.ts";
@@ -65,6 +66,7 @@ import { checkOurs, checkUsable, isOurs, isOwned, OwnedObjects } from "./owned-o
 import { toRaftCluster } from "./raft-cluster.ts";
 import { whyPodIsMissing } from "./refused-pods.ts";
 import { writeAll } from "./refused-writes.ts";
+import { requestOf } from "./request-record.ts";
 import { RetainedSecrets } from "./retained-secrets.ts";
 import { SharedSecret, tokenRef } from "./shared-secret.ts";
 import { StatefulSetWriter } from "./stateful-set-writer.ts";
@@ -223,7 +225,7 @@ export class KubernetesHost implements Host {
       scaleCommand: `kubectl scale raft ${key.name} --namespace ${key.namespace} --replicas=N`,
       authCommand: `kubectl patch raft ${key.name} --namespace ${key.namespace} --type=merge --patch '{"spec": {"auth": {"mode": "MODE"}}}'`,
       pods: await this.#withStranding(observed, { pods: pods.items, claims, statefulSet }, signal),
-      volumes: await this.#volumesOf(key.name, claims, signal),
+      volumes: await this.#volumesOf(key.name, { claims, statefulSet }, signal),
     };
   }
 
@@ -239,30 +241,48 @@ export class KubernetesHost implements Host {
   ): Promise<readonly PodObservation[]> {
     const { pods, claims, statefulSet } = facts;
     const template = statefulSet?.spec?.template;
+    if (statefulSet === null || template === undefined) {
+      return observed;
+    }
+    const { earlier } = requestOf(statefulSet);
     const result: PodObservation[] = [];
     for (const one of observed) {
       const pod = pods.find(({ metadata }) => metadata.uid === one.uid);
-      const found =
-        pod === undefined || template === undefined || one.outdatedBy !== "spec" || one.terminating
-          ? null
-          : await this.#kubernetesNodes.whyStranded({ pod, template, pods, claims }, signal);
+      if (pod === undefined || one.outdatedBy !== "spec" || one.terminating) {
+        result.push(one);
+        continue;
+      }
+      const restart = {
+        pod,
+        template: successorOf(pod, { template, earlier, pods }),
+        pods,
+        claims,
+      };
+      const found = await this.#kubernetesNodes.whyStranded(restart, signal);
       const replace = found?.isCuredByNewVolume
         ? `, or give the member a new volume with ${one.rescue.replace}`
         : "";
-      result.push(found === null ? one : { ...one, whyStrandedByRestart: found.why + replace });
+      const advice = replace + differenceClause(pod, template);
+      result.push(found === null ? one : { ...one, whyStrandedByRestart: found.why + advice });
     }
     return result;
   }
 
   async #volumesOf(
     clusterName: string,
-    claims: readonly Claim[],
+    {
+      claims,
+      statefulSet,
+    }: { readonly claims: readonly Claim[]; readonly statefulSet: StatefulSet | null },
     signal: AbortSignal,
   ): Promise<readonly VolumeObservation[]> {
     const volumes = await Promise.all(
       claims.map(async (claim) => {
         const growthProblem = await whyNotGrowing(this.#client, claim, signal);
-        return observeVolume(clusterName, claim).map((volume) => ({ ...volume, growthProblem }));
+        return observeVolume(clusterName, claim, statefulSet).map((volume) => ({
+          ...volume,
+          growthProblem,
+        }));
       }),
     );
     return volumes.flat().sort((left, right) => left.ordinal - right.ordinal);
@@ -318,8 +338,9 @@ export class KubernetesHost implements Host {
     const { podDisruptionBudget, statefulSet } = resources;
     const { namespace, name } = cluster.metadata;
     const budget = { kind: POD_DISRUPTION_BUDGETS, namespace, name: podDisruptionBudgetName(name) };
-    const apply = (kind: ResourceKind, manifest: Manifest) => (): Promise<void> =>
-      this.#objects.apply(cluster, { kind, manifest }, signal);
+    const apply = (kind: ResourceKind, manifest: Manifest) => async (): Promise<void> => {
+      await this.#objects.apply(cluster, { kind, manifest }, signal);
+    };
     const keepPolicy =
       (policyName: string, manifest: Manifest | null) => async (): Promise<void> => {
         const policy = { kind: NETWORK_POLICIES, namespace, name: policyName };

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { instanceSelectorText, rotationSecretName } from "../crd/names.ts";
 import { ROTATE } from "../crd/rotation.ts";
@@ -73,7 +74,13 @@ export class KubernetesRotation implements RotationHost {
     for (const pod of (await this.#client.list(PODS, scope, signal)).items) {
       const { name, annotations } = pod.metadata;
       if (pod.status?.phase === "Running" && annotations?.[REFRESHED_ANNOTATION] !== version) {
-        await this.#client.mergePatch({ kind: PODS, namespace, name }, patch, signal);
+        // A policy that is newer than the pods may rewrite their images with any change, which
+        // would restart all members at once. Such pods wait for the kubelet's regular refresh.
+        const ref = { kind: PODS, namespace, name };
+        const admitted = await this.#client.mergePatch(ref, patch, signal, { isDryRun: true });
+        if (isDeepStrictEqual(admitted.spec, pod.spec)) {
+          await this.#client.mergePatch(ref, patch, signal);
+        }
       }
     }
   }

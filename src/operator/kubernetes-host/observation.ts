@@ -23,8 +23,10 @@ import { buildPodTemplate } from "./manifests/pod-template.ts";
 import { hasCertificates } from "../crd/api-types.ts";
 import { quantityValue } from "../crd/schema.ts";
 import { isHashOfInput, templateInput } from "./manifests/template-input.ts";
-import { isFileSystemPending } from "./claim-size.ts";
-import { claimTemplateOf, isUnused } from "./claims.ts";
+import { isFileSystemPending, requestedBytesOf } from "./claim-size.ts";
+import { isUnused } from "./claims.ts";
+import { isImageSetByHand, RESTARTED_AT } from "./hand-changes.ts";
+import { claimTemplateOf, requestOf } from "./request-record.ts";
 import { podRangeOf } from "./pod-range.ts";
 import {
   isReady,
@@ -37,11 +39,8 @@ import {
 import { isForced, type KubernetesNodeState, whatKeeps, whatKeepsClaim } from "./stuck-pod.ts";
 import type { Claim, Pod, StatefulSet } from "../kube-runtime/kube-types.ts";
 
-/**
- * The pod template annotation that `kubectl rollout restart` sets. The command changes nothing
- * else.
- */
-export const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
+/** The label in which Kubernetes names the revision of the StatefulSet that a pod comes from. */
+const REVISION_LABEL = "controller-revision-hash";
 
 /** How the operator reaches a node's admin port: by the pod's DNS name, or by its IP address. */
 export type AdminDial = "podName" | "podAddress";
@@ -49,13 +48,13 @@ export type AdminDial = "podName" | "podAddress";
 /**
  * Describes the cluster's StatefulSet. To tell whether it is up to date, this compares the hashes
  * stored with the pod templates and not the templates themselves, because the defaults that the API
- * server fills in would look like a change.
+ * server fills in, and whatever admission adds, would look like a change.
  */
 export function observeWorkload(
   cluster: RaftCluster,
   statefulSet: StatefulSet,
 ): Omit<WorkloadObservation, "needsRepair" | "changedByHand" | "whyPodIsMissing"> {
-  const image = imageOf(statefulSet);
+  const { image } = requestOf(statefulSet);
   const built = buildPodTemplate(cluster, image).metadata.annotations;
   return {
     ...podRangeOf(statefulSet),
@@ -67,6 +66,7 @@ export function observeWorkload(
     nodeImages:
       readImageRecord(statefulSet.metadata.annotations?.[NODE_IMAGES_ANNOTATION] ?? null) ?? null,
     upToDate:
+      !isImageSetByHand(statefulSet) &&
       templateAnnotation(statefulSet, TEMPLATE_HASH_ANNOTATION) === built[TEMPLATE_HASH_ANNOTATION],
     whereToAsk: `kubectl describe statefulset ${statefulSet.metadata.name} --namespace ${statefulSet.metadata.namespace ?? "default"}`,
   };
@@ -166,7 +166,7 @@ function rescueOf(
 ): PodObservation["rescue"] {
   const pod = podName(name, ordinal);
   return {
-    read: `kubectl exec ${pod} --namespace ${namespace} -- raftctl member read --admin-endpoint 127.0.0.1:${ADMIN_PORT} --admin-token-file ${TOKEN_PATH}/${TOKEN_KEY}`,
+    read: `kubectl exec ${pod} --namespace ${namespace} --container ${CONTAINER_NAME} -- raftctl member read --admin-endpoint 127.0.0.1:${ADMIN_PORT} --admin-token-file ${TOKEN_PATH}/${TOKEN_KEY}`,
     replace: `kubectl raft member replace ${pod} --namespace ${namespace}`,
   };
 }
@@ -205,8 +205,17 @@ function freshnessOf(facts: {
   if (template === null) {
     return { upToDate: false, outdatedBy: "operatorDefaults" };
   }
+  // Admission may drop a pod's annotations. If the pod comes from the present template, those of
+  // the template count, or it would be restarted forever.
+  const revision = pod.metadata.labels?.[REVISION_LABEL];
+  const lacksOwn =
+    pod.metadata.annotations?.[TEMPLATE_HASH_ANNOTATION] === undefined &&
+    revision !== undefined &&
+    revision === statefulSet?.status?.updateRevision;
   const annotationOf = (annotation: string): string | null =>
-    pod.metadata.annotations?.[annotation] ?? null;
+    lacksOwn
+      ? templateAnnotation(statefulSet, annotation)
+      : (pod.metadata.annotations?.[annotation] ?? null);
   const restart = templateAnnotation(statefulSet, RESTARTED_AT);
   if (restart !== null && annotationOf(RESTARTED_AT) !== restart) {
     return { upToDate: false, outdatedBy: "spec" };
@@ -232,12 +241,6 @@ function mountsCertificates(statefulSet: StatefulSet): boolean {
   );
 }
 
-function imageOf(statefulSet: StatefulSet): string {
-  const containers = statefulSet.spec?.template?.spec?.containers ?? [];
-  const node = containers.find((container) => container.name === CONTAINER_NAME);
-  return node?.image ?? "";
-}
-
 /**
  * Describes a member's volume claim. The list is empty for a claim that has the cluster's label but
  * does not belong to the StatefulSet.
@@ -245,11 +248,14 @@ function imageOf(statefulSet: StatefulSet): string {
 export function observeVolume(
   clusterName: string,
   claim: Claim,
+  statefulSet: StatefulSet | null,
 ): readonly Omit<VolumeObservation, "growthProblem">[] {
   const { name, uid, deletionTimestamp } = claim.metadata;
   const ordinal = claimOrdinal(clusterName, name);
   const bytes = quantityValue(claim.status?.capacity?.["storage"]);
-  const requested = quantityValue(claim.spec?.resources?.requests?.["storage"]);
+  const isFromTemplate =
+    Date.parse(claim.metadata.creationTimestamp ?? "") >
+    Date.parse(statefulSet?.metadata.creationTimestamp ?? "");
   return ordinal === null
     ? []
     : [
@@ -259,12 +265,13 @@ export function observeVolume(
           uid,
           terminating: deletionTimestamp !== undefined,
           bytes: bytes === null ? null : Math.floor(bytes),
-          requestedBytes: requested,
+          requestedBytes: requestedBytesOf(claim),
           growsWithNextPod: isFileSystemPending(claim),
           problem: claimProblem(claim),
           claim: {
             storageClassName: claim.spec?.storageClassName ?? null,
             isUnused: isUnused(claim),
+            ...(isFromTemplate && { isFromTemplate }),
           },
         },
       ];

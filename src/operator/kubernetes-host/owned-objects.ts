@@ -41,7 +41,7 @@ export class OwnedObjects {
 
   /**
    * Creates the object, or updates it with server-side apply. The update only succeeds on the
-   * resourceVersion that the `check` callback has seen.
+   * resourceVersion that the `check` callback has seen. Returns the object as it was stored.
    *
    * @throws HostError CONFLICT if the cluster is being deleted.
    */
@@ -59,7 +59,7 @@ export class OwnedObjects {
       readonly keepsOwners?: boolean;
     },
     signal: AbortSignal,
-  ): Promise<void> {
+  ): Promise<Stored> {
     const { kind, manifest, check = () => undefined } = wanted;
     const { namespace, name } = manifest.metadata;
     const ref = { kind, namespace, name };
@@ -73,8 +73,7 @@ export class OwnedObjects {
       const isLeft = wanted.keepsOwners === true && found !== null;
       const written = isLeft ? withOwnerOf(found, { cluster, manifest }) : manifest;
       try {
-        await this.#client.apply(kind, versioned(written, found), signal);
-        return;
+        return await this.#client.apply(kind, versioned(written, found), signal);
       } catch (error) {
         const isOld = error instanceof HostError && error.code === "CONFLICT";
         if (!isOld || attempt >= APPLY_ATTEMPTS_MAX) {

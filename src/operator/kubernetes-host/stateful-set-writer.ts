@@ -2,17 +2,19 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import type { WorkloadRequest } from "../facts/host.ts";
 import { STATEFUL_SETS, VOLUME_CLAIMS } from "../kube-runtime/kube-kinds.ts";
-import { claimOrdinal, selectorText, statefulSetName } from "../crd/names.ts";
+import { claimOrdinal, REQUESTED_ANNOTATION, selectorText, statefulSetName } from "../crd/names.ts";
 import type { Manifest } from "./manifests/manifest.ts";
-import { type StatefulSetManifest, withClaimSize } from "./manifests/stateful-set.ts";
+import type { StatefulSetManifest } from "./manifests/stateful-set.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
 import { whyNotMeetingPolicy } from "../crd/spec.ts";
 import { isTemplateOutdated } from "../crd/claim-template.ts";
-import { claimTemplateOf, isUnused } from "./claims.ts";
+import { admissionObstacle } from "./admission-obstacle.ts";
+import { isUnused } from "./claims.ts";
 import { takenOverFields, undoingPatch } from "./hand-changes.ts";
 import { checkUsable, type OwnedObjects } from "./owned-objects.ts";
 import { podRangeOf } from "./pod-range.ts";
+import { claimTemplateOf, nextRecord, recordOf } from "./request-record.ts";
 import { templateRefusal } from "./template-refusal.ts";
 import type { Claim, StatefulSet } from "../kube-runtime/kube-types.ts";
 
@@ -37,7 +39,8 @@ export class StatefulSetWriter {
    *
    * @throws HostError CONFLICT if the StatefulSet has neither the observed nor the requested size,
    * or would shrink although it has changed since it was observed.
-   * @throws HostError INVALID with the field of the spec that the API server does not accept.
+   * @throws HostError INVALID with the field of the spec that the API server does not accept,
+   * or with the field of the StatefulSet that admission must leave alone.
    */
   async write(
     cluster: RaftCluster,
@@ -60,8 +63,9 @@ export class StatefulSetWriter {
       }
       await this.#undoHandChanges(cluster, { ref, found }, signal);
     }
-    const kept = found === null ? manifest : withClaimsOf(found, manifest);
-    const why = await this.#applyWhole(cluster, { ref, manifest: kept, check }, signal);
+    const why =
+      (await this.#applyWhole(cluster, { ref, found, manifest, check }, signal)) ??
+      (found && classRefusal(cluster, found));
     if (why === null) {
       return;
     }
@@ -87,26 +91,29 @@ export class StatefulSetWriter {
   }
 
   /**
-   * Applies the whole manifest. Returns the error if the spec is invalid or the API server refuses
-   * it, and null on success.
+   * Applies the whole manifest. Returns the error if the spec is invalid, the API server refuses
+   * it or admission makes it unusable, and null on success.
    */
   async #applyWhole(
     cluster: RaftCluster,
     wanted: {
       readonly ref: ObjectRef;
-      readonly manifest: Manifest;
+      readonly found: StatefulSet | null;
+      readonly manifest: StatefulSetManifest;
       readonly check: (found: StatefulSet | null) => void;
     },
     signal: AbortSignal,
   ): Promise<HostError | null> {
-    const { ref, manifest, check } = wanted;
+    const { ref, found, manifest, check } = wanted;
     const [problem] = whyNotMeetingPolicy(cluster.spec);
     if (problem !== undefined) {
       return new HostError(problem.message, { code: "INVALID", what: problem.path });
     }
     try {
-      await this.#objects.apply(cluster, { kind: STATEFUL_SETS, manifest, check }, signal);
-      return null;
+      const write = { kind: STATEFUL_SETS, manifest: toWrite(manifest, found), check };
+      const stored = await this.#objects.apply(cluster, write, signal);
+      const needsRecord = isTemplateOutdated(claimTemplateOf(stored), cluster);
+      return admissionObstacle(ref, { manifest, stored, needsRecord });
     } catch (error) {
       if (!(error instanceof HostError) || error.code === "CONFLICT") {
         throw error;
@@ -172,17 +179,12 @@ export class StatefulSetWriter {
     check(found);
     const { uid, deletionTimestamp } = found.metadata;
     if (deletionTimestamp === undefined) {
-      if (isCreated) {
-        // If the API server refused the next StatefulSet, nothing would restart the members' pods.
-        // So the rest of the spec has to be accepted with the old claim template first.
-        const volumeClaimTemplates = found.spec?.volumeClaimTemplates ?? [];
-        const manifest = {
-          ...existing.manifest,
-          spec: { ...existing.manifest.spec, volumeClaimTemplates },
-        };
-        if ((await this.#applyWhole(cluster, { ref, manifest, check }, signal)) !== null) {
-          return;
-        }
+      // If the API server refused the next StatefulSet, nothing would restart the members' pods.
+      // If admission dropped its record, it could be recreated forever. So the rest of the spec and
+      // the record have to be accepted with the old claim template first.
+      const needsTrial = isCreated || recordOf(found) === null;
+      if (needsTrial && (await this.#applyWhole(cluster, existing, signal)) !== null) {
+        return;
       }
       const propagation = isCreated ? "Orphan" : "Background";
       await this.#client.delete(ref, { uid, propagation }, signal);
@@ -232,13 +234,39 @@ export class StatefulSetWriter {
 }
 
 /**
- * Keeps the existing StatefulSet's claim size in the manifest, because claim templates cannot be
- * changed. New claims are resized once they are bound.
+ * Adds the record of the request to the manifest. An existing StatefulSet keeps its claim templates
+ * as they were admitted, because they cannot be changed. New claims are resized once they are
+ * bound.
  */
-function withClaimsOf(found: StatefulSet, manifest: StatefulSetManifest): StatefulSetManifest {
-  const [claim] = found.spec?.volumeClaimTemplates ?? [];
-  const storage = claim?.spec?.resources?.requests?.["storage"] ?? null;
-  return storage === null ? manifest : withClaimSize(manifest, storage);
+function toWrite(
+  manifest: StatefulSetManifest,
+  found: StatefulSet | null,
+): Manifest & { readonly spec: object } {
+  const { metadata, spec } = manifest;
+  const record = JSON.stringify(nextRecord(manifest, found));
+  const volumeClaimTemplates = found?.spec?.volumeClaimTemplates ?? spec.volumeClaimTemplates;
+  return {
+    ...manifest,
+    metadata: {
+      ...metadata,
+      annotations: { ...metadata.annotations, [REQUESTED_ANNOTATION]: record },
+    },
+    spec: { ...spec, volumeClaimTemplates },
+  };
+}
+
+/** Returns an error if the StatefulSet of an unfinished cluster is kept with another StorageClass. */
+function classRefusal({ spec, status }: RaftCluster, found: StatefulSet): HostError | null {
+  const { storageClassName } = claimTemplateOf(found);
+  const what = "spec.storage.storageClassName";
+  const advice = storageClassName === null ? "remove it" : `set it to ${storageClassName}`;
+  return status?.clusterID !== undefined ||
+    storageClassName === (spec.storage.storageClassName ?? null)
+    ? null
+    : new HostError(
+        `${what} cannot change while the cluster is being created on existing volumes: ${advice}`,
+        { code: "INVALID", what },
+      );
 }
 
 function checkSize(ref: ObjectRef, found: StatefulSet | null, workload: WorkloadRequest): void {

@@ -6,6 +6,8 @@ import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
  * `spec.template.spec.tolerations[0].operator`.
  */
 const TEMPLATE_FIELD = /\bspec\.template\.((?:metadata|spec)(?:\.\w+(?:\[[^\]]*\])*)+)/;
+/** Recognizes the API server's refusal to update a field that is fixed when the object is created. */
+const IMMUTABLE_FIELD = /updates to statefulset spec for fields other than|field is immutable/;
 /**
  * Maps the pod template's fields to the RaftCluster's fields that set them, for those that are not
  * under `spec.podTemplate`.
@@ -30,9 +32,13 @@ export function templateRefusal(ref: ObjectRef, error: HostError): HostError {
       { cause: error },
     );
   }
+  // The operator sends the stored claim templates back, so only admission can have changed them.
+  const cause = IMMUTABLE_FIELD.test(error.message)
+    ? ", because admission changes spec.volumeClaimTemplates or another immutable field; let the webhook or policy change such fields only on CREATE"
+    : "";
   return error.code === "INVALID"
     ? new HostError(
-        `${describeRef(ref)} does not accept the spec; spec.storage.storageClassName cannot change while the cluster is being created on existing volumes: ${error.message}`,
+        `${describeRef(ref)} does not accept the spec${cause}: ${error.message}`,
         error.detail,
         { cause: error },
       )

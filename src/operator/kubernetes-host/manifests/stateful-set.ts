@@ -71,15 +71,6 @@ export function buildStatefulSet(
   };
 }
 
-/** Returns a copy of the StatefulSet whose volume claim templates request this storage size. */
-export function withClaimSize(manifest: StatefulSetManifest, storage: string): StatefulSetManifest {
-  const volumeClaimTemplates = manifest.spec.volumeClaimTemplates.map((claim) => ({
-    ...claim,
-    spec: { ...claim.spec, resources: { requests: { storage } } },
-  }));
-  return { ...manifest, spec: { ...manifest.spec, volumeClaimTemplates } };
-}
-
 /**
  * Builds the volume claim template of the members, which cannot be changed in an existing
  * StatefulSet. Claims have no owner, because they may have to outlive the cluster.
