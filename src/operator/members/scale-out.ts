@@ -127,6 +127,10 @@ function discardOutdatedClaim(
   if (volume?.claim?.isUnused !== true || volume.terminating || !change?.isTemplateCurrent) {
     return null;
   }
+  if (volume.claim.isFromTemplate === true) {
+    // Only admission can have made this claim differ, and the next one would be no better.
+    return null;
+  }
   const { uid, name, requestedBytes } = volume;
   const wantedBytes = quantityValue(change.record.size) ?? Infinity;
   const podUid = view.podAt(ordinal)?.pod.uid ?? null;

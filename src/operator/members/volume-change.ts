@@ -4,7 +4,7 @@ import {
   type RaftClusterSpec,
   type VolumeChangeStatus,
 } from "../crd/api-types.ts";
-import { isTemplateOutdated } from "../crd/claim-template.ts";
+import { type ClaimTemplateFacts, isTemplateOutdated } from "../crd/claim-template.ts";
 import { activeRestore } from "../crd/restore.ts";
 import { quantityValue } from "../crd/schema.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
@@ -62,11 +62,27 @@ export function volumeChangeOf(facts: OrdinalFacts): VolumeChange | null {
     return null;
   }
   const outdated = all.filter((ordinal) => wanted.includes(ordinal));
-  const misfit = facts.assessment.members.find(
-    ({ ordinal, nodeID }) => all.includes(ordinal) && isNewerThan(record, nodeID),
-  );
-  const refusal = all.length === 0 ? null : whyNotChanging(spec, misfit);
   const template = workload?.terminating === false ? workload.claimTemplate : undefined;
+  const isTemplateCurrent = template !== undefined && !isTemplateOutdated(template, cluster);
+  // Admission has given these claims another StorageClass than the present template requests.
+  const overruled = volumes.filter(
+    ({ ordinal, claim }) =>
+      isTemplateCurrent &&
+      all.includes(ordinal) &&
+      storageClassName !== undefined &&
+      claim?.isFromTemplate === true &&
+      claim.storageClassName !== storageClassName,
+  );
+  const misfit = facts.assessment.members.find(
+    ({ ordinal, nodeID }) =>
+      (all.includes(ordinal) && isNewerThan(record, nodeID)) ||
+      overruled.some((volume) => volume.ordinal === ordinal),
+  );
+  const byAdmission =
+    isTemplateCurrent && storageClassName !== undefined
+      ? whyNotAdmitted(template, overruled)
+      : null;
+  const refusal = all.length === 0 ? null : (byAdmission ?? whyNotChanging(spec, misfit));
   return {
     record,
     outdated,
@@ -77,7 +93,7 @@ export function volumeChangeOf(facts: OrdinalFacts): VolumeChange | null {
       refusal === null
         ? outdated.length > 0 && outdated.length === all.length
         : misfit !== undefined && hasExtraMember,
-    isTemplateCurrent: template !== undefined && !isTemplateOutdated(template, cluster),
+    isTemplateCurrent,
   };
 }
 
@@ -93,6 +109,20 @@ function isClassChanged({ cluster, workload }: ClusterObservation): boolean {
     workload.claimTemplate.storageClassName !== (spec.storage.storageClassName ?? null) &&
     status?.observedGeneration !== metadata.generation
   );
+}
+
+/** Explains that admission keeps new volumes from getting the requested StorageClass. */
+function whyNotAdmitted(
+  { admittedClassName }: ClaimTemplateFacts,
+  [overruled]: readonly VolumeObservation[],
+): string | null {
+  const advice = "make spec.storage.storageClassName agree with that, or change the policy and";
+  if (admittedClassName !== undefined) {
+    return `admission has set the StorageClass of the StatefulSet to ${admittedClassName ?? "none"}: ${advice} delete the StatefulSet with --cascade=orphan`;
+  }
+  return overruled === undefined
+    ? null
+    : `admission has set the StorageClass of ${overruled.name} to ${overruled.claim?.storageClassName ?? "none"}: ${advice} replace that member with kubectl raft member replace`;
 }
 
 function whyNotChanging(

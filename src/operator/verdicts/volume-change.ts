@@ -18,18 +18,19 @@ export function volumeChangeVerdict(facts: ConditionFacts): VerdictOf<"UpToDate"
 
 /** Reports members' claims of another StorageClass than the spec's, which nothing is changing. */
 export function otherClassVerdict({
-  observation: { cluster, volumes },
+  observation: { cluster, volumes, workload },
   assessment: { members },
 }: ConditionFacts): VerdictOf<"UpToDate"> | null {
   const wanted = cluster.spec.storage.storageClassName;
   const names = volumes
     .filter(({ ordinal }) => members.some((member) => member.ordinal === ordinal))
     .filter(({ claim }) => claim !== undefined && claim.storageClassName !== wanted)
+    .filter(({ claim }) => claim?.storageClassName !== workload?.claimTemplate?.admittedClassName)
     .map(({ name }) => name);
   return wanted === undefined || names.length === 0
     ? null
     : no(
         "OtherStorageClass",
-        `these claims do not have the StorageClass ${wanted}, and keep theirs until their members are replaced with kubectl raft member replace: ${names.join(", ")}`,
+        `these claims do not have the StorageClass ${wanted}, and keep theirs until their members are replaced with kubectl raft member replace, which does not help if an admission policy sets the class: ${names.join(", ")}`,
       );
 }
