@@ -42,7 +42,7 @@ export function recordOf({ metadata }: StatefulSet): RequestRecord | null {
   };
 }
 
-/** Returns what the operator has requested. Without a record, that is taken to be what is stored. */
+/** Returns what the operator has requested. Without a record, the stored values count. */
 export function requestOf(statefulSet: StatefulSet): RequestRecord {
   return recordOf(statefulSet) ?? { ...valuesOf(statefulSet), earlier: [] };
 }

@@ -9,7 +9,7 @@ import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
 import { whyNotMeetingPolicy } from "../crd/spec.ts";
 import { isTemplateOutdated } from "../crd/claim-template.ts";
-import { admissionObstacle } from "./admission-obstacle.ts";
+import { checkAdmitted } from "./admission-check.ts";
 import { isUnused } from "./claims.ts";
 import { takenOverFields, undoingPatch } from "./hand-changes.ts";
 import { checkUsable, type OwnedObjects } from "./owned-objects.ts";
@@ -91,8 +91,10 @@ export class StatefulSetWriter {
   }
 
   /**
-   * Applies the whole manifest. Returns the error if the spec is invalid, the API server refuses
-   * it or admission makes it unusable, and null on success.
+   * Applies the whole manifest. Returns the error if the spec is invalid or the API server refuses
+   * it, and null on success.
+   *
+   * @throws HostError INVALID if admission has made the stored StatefulSet unusable.
    */
   async #applyWhole(
     cluster: RaftCluster,
@@ -109,17 +111,19 @@ export class StatefulSetWriter {
     if (problem !== undefined) {
       return new HostError(problem.message, { code: "INVALID", what: problem.path });
     }
+    let stored: StatefulSet;
     try {
       const write = { kind: STATEFUL_SETS, manifest: toWrite(manifest, found), check };
-      const stored = await this.#objects.apply(cluster, write, signal);
-      const needsRecord = isTemplateOutdated(claimTemplateOf(stored), cluster);
-      return admissionObstacle(ref, { manifest, stored, needsRecord });
+      stored = await this.#objects.apply(cluster, write, signal);
     } catch (error) {
       if (!(error instanceof HostError) || error.code === "CONFLICT") {
         throw error;
       }
       return templateRefusal(ref, error);
     }
+    const needsRecord = isTemplateOutdated(claimTemplateOf(stored), cluster);
+    checkAdmitted(ref, { manifest, stored, needsRecord });
+    return null;
   }
 
   /**
@@ -255,7 +259,7 @@ function toWrite(
   };
 }
 
-/** Returns an error if the StatefulSet of an unfinished cluster is kept with another StorageClass. */
+/** Returns an error if an unfinished cluster keeps a StatefulSet of another StorageClass. */
 function classRefusal({ spec, status }: RaftCluster, found: StatefulSet): HostError | null {
   const { storageClassName } = claimTemplateOf(found);
   const what = "spec.storage.storageClassName";

@@ -6,7 +6,7 @@ import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
  * `spec.template.spec.tolerations[0].operator`.
  */
 const TEMPLATE_FIELD = /\bspec\.template\.((?:metadata|spec)(?:\.\w+(?:\[[^\]]*\])*)+)/;
-/** Recognizes the API server's refusal to update a field that is fixed when the object is created. */
+/** Recognizes the API server's refusal to update an immutable field. */
 const IMMUTABLE_FIELD = /updates to statefulset spec for fields other than|field is immutable/;
 /**
  * Maps the pod template's fields to the RaftCluster's fields that set them, for those that are not

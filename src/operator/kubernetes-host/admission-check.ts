@@ -7,18 +7,19 @@ import type { StatefulSetManifest } from "./manifests/stateful-set.ts";
 import { recordOf, requestOf, valuesOf } from "./request-record.ts";
 
 /**
- * Compares an accepted write of the StatefulSet with what was stored. Returns an error that names
- * the fields whose change by admission the operator cannot work with, or null if there are none.
+ * Compares an accepted write of the StatefulSet with what was stored.
+ *
+ * @throws HostError INVALID with the fields whose change the operator cannot work with.
  */
-export function admissionObstacle(
+export function checkAdmitted(
   ref: ObjectRef,
   write: {
     readonly manifest: StatefulSetManifest;
     readonly stored: StatefulSet;
-    /** Whether the claim template seems to differ from the spec, which only a record can confirm. */
+    /** Whether the claim template seems to differ from the spec, which a record must confirm. */
     readonly needsRecord: boolean;
   },
-): HostError | null {
+): void {
   const { manifest, stored, needsRecord } = write;
   const isChanged = {
     [`metadata.annotations[${REQUESTED_ANNOTATION}]`]:
@@ -34,10 +35,10 @@ export function admissionObstacle(
     ...Object.entries(isChanged).flatMap(([field, changed]) => (changed ? [field] : [])),
     ...Object.keys(undoingPatch(stored) ?? {}).map((field) => `spec.${field}`),
   ].join(", ");
-  return fields === ""
-    ? null
-    : new HostError(
-        `admission changes ${fields} of ${describeRef(ref)}, which the operator must control: exempt the StatefulSet from the webhook or policy that does this`,
-        { code: "INVALID", what: fields },
-      );
+  if (fields !== "") {
+    throw new HostError(
+      `admission changes ${fields} of ${describeRef(ref)}, which the operator must control: exempt the StatefulSet from the webhook or policy that does this`,
+      { code: "INVALID", what: fields },
+    );
+  }
 }
