@@ -1,21 +1,12 @@
 import { randomUUID } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { KubeConfig } from "@kubernetes/client-node";
-import { Registry } from "prom-client";
+import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { parseAllDocuments } from "yaml";
-import {
-  KUBE_CLIENT_DEFAULTS,
-  KubeClient,
-} from "../../../src/operator/kube-runtime/kube-client.ts";
+import type { KubeClient } from "../../../src/operator/kube-runtime/kube-client.ts";
 import {
   RAFT_CLUSTERS,
   SECRETS as SECRET_KIND,
   VOLUME_CLAIMS,
 } from "../../../src/operator/kube-runtime/kube-kinds.ts";
-import { ClientNodeTransport } from "../../../src/operator/kube-runtime/kube-transport.ts";
-import { RuntimeMetrics } from "../../../src/operator/kube-runtime/runtime-metrics.ts";
 import {
   allowDeletion,
   checkProtection,
@@ -31,11 +22,9 @@ import { toRaftCluster } from "../../../src/operator/kubernetes-host/raft-cluste
 import { SystemClock } from "../../../src/utils/clock.ts";
 import { listAt, textAt } from "../../../src/utils/json.ts";
 import { eventually } from "../../support/eventually.ts";
-import { findKubeApiServer, KubeApiServer } from "../../support/kube-apiserver.ts";
-import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
-import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
+import type { KubeApiServer } from "../../support/kube-apiserver.ts";
+import { documentsOf, PROGRAM, startRealApi } from "./real-api.ts";
 
-const PROGRAM = findKubeApiServer() ?? "";
 const SIGNAL = new AbortController().signal;
 const NAMESPACE = "/api/v1/namespaces/data";
 const CLAIMS = `${NAMESPACE}/persistentvolumeclaims`;
@@ -55,43 +44,10 @@ const cleanups: (() => Promise<void>)[] = [];
 let server: KubeApiServer;
 let client: KubeClient;
 
-async function start(): Promise<void> {
-  const authority = await TestCa.create("cluster");
-  const folder = await createNodeFolder();
-  const tlsDir = join(folder, "tls");
-  const pair = await authority.issue();
-  await writeCertificates(tlsDir, { pair, trusted: [authority], clientAuthorities: [authority] });
-  const args = [`--tls-dir=${tlsDir}`];
-  const node = await RaftNodeProcess.spawn({ folder, peerAddress: "127.0.0.1:2380", args });
-  cleanups.unshift(async () => {
-    node.kill();
-    await node.exited;
-    await node.removeFolder();
-  });
-  expect(await node.listening()).toBe(true);
-  await node.bootstrap();
-  const store = { address: node.addresses.client, files: { "ca.crt": authority.certificate } };
-  server = await KubeApiServer.start(PROGRAM, store);
-  cleanups.unshift(() => server[Symbol.asyncDispose]());
-  const config = new KubeConfig();
-  config.loadFromFile(await server.writeKubeconfig());
-  const clock = new SystemClock();
-  const transport = new ClientNodeTransport({ config, clock });
-  cleanups.unshift(() => transport.close());
-  const metrics = new RuntimeMetrics({ registry: new Registry() });
-  client = new KubeClient(KUBE_CLIENT_DEFAULTS, { transport, clock, metrics });
-}
-
 async function create(path: string, object: object): Promise<string> {
   const answer = await server.call("POST", path, object);
   expect(answer).toMatchObject({ status: 201 });
   return textAt(JSON.parse(answer.body), "metadata", "uid") ?? "";
-}
-
-function documentsOf(file: string): readonly { readonly kind: string }[] {
-  return parseAllDocuments(readFileSync(file, "utf8")).map((one) =>
-    one.toJS({ maxAliasCount: -1 }),
-  );
 }
 
 function createCluster(name: string, spec: object): Promise<string> {
@@ -131,7 +87,7 @@ describe.skipIf(!existsSync(PROGRAM))("deletion protection (needs kube-apiserver
   const uids: string[] = [];
 
   beforeAll(async () => {
-    await start();
+    ({ server, client } = await startRealApi(cleanups));
     // The gate also runs this file with the oldest promised API server, which must accept them all.
     for (const definition of documentsOf("manifests/crds.yaml")) {
       await create(DEFINITIONS, definition);

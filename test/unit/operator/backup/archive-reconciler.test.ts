@@ -239,6 +239,21 @@ describe("a continuous backup", () => {
     expect(server.get("services", "demo-archive")).toHaveProperty("spec.clusterIP", "None");
   });
 
+  it("does not take an injected sidecar for an archiver that writes plaintext", async () => {
+    const { server, look, change } = await start(CONTINUOUS);
+    change({ backup: { encryption: ENCRYPTION } });
+    await look();
+    const deployment = () => server.get("deployments", "demo-archive");
+    const containers = [{ name: "proxy" }, { name: "node", args: argsOf(deployment()) }];
+    server.change("deployments", "demo-archive", { spec: { template: { spec: { containers } } } });
+
+    change({ image: "node:next" });
+    await look();
+
+    expect(JSON.stringify(deployment())).toContain("node:next");
+    expect(unavailableMax(deployment())).toBe(0);
+  });
+
   it("stops writing plaintext once encryption is set, even without the Secret", async () => {
     const { server, look, change, runPod, reasons } = await start(CONTINUOUS);
     runPod();
