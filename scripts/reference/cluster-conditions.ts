@@ -559,12 +559,17 @@ export const CLUSTER_CONDITIONS: {
     },
   },
   ZonesBalanced: {
-    whenTrue: "No zone holds a majority of the voters.",
+    whenTrue:
+      "No zone holds a majority of the voters, or half of them where a better spread is possible.",
     notes:
       "A cluster has this condition only if it has at least three voters, and its pods may run in at least three zones. An operator that is limited by `watchNamespaces` cannot see zones. A new zone may take 40 minutes to be noticed.",
     reasons: {
       True: { NoZoneHasMajority: "nothing" },
       False: {
+        HalfInOneZone: [
+          "The zone in the message holds exactly half of the voters, so its loss would stop all writes, although a better spread is possible.",
+          "[Move a member to another zone](../operating/zones.md).",
+        ],
         MajorityInOneZone: [
           "The loss of the zone in the message would stop all writes, although the members could use three zones.",
           "[Move a member to another zone](../operating/zones.md).",

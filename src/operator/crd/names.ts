@@ -25,9 +25,12 @@ export const ADMIN_PORT = 2382;
 export const CLUSTER_LABEL = "raft.crabmq.io/cluster";
 /**
  * A label on a member's pod that the cluster's topology spread constraints do not count, because
- * the pod will not stay. `members/spread.ts` decides which pods have it.
+ * the pod will not stay, or would keep a member from its volume. `members/spread.ts` decides which
+ * pods have it.
  */
 export const UNCOUNTED_LABEL = "raft.crabmq.io/uncounted";
+/** When `UNCOUNTED_LABEL` was last written. A new value makes the scheduler retry the pod. */
+export const UNCOUNTED_AT_ANNOTATION = "raft.crabmq.io/uncounted-at";
 /**
  * An annotation with the hash of the pod template. Each pod carries the hash of the template that
  * it was created from.

@@ -155,7 +155,7 @@ export interface ClusterReasons {
   UsersDeclared: { True: "AllUsersDeclared"; False: "UsersWithoutRaftUser" };
   CertificatesLoaded: { True: "Loaded"; False: "Loading" | "SecretUnusable" };
   StorageLimited: { True: "AllUsersLimited"; False: "UsersWithoutStorageLimit" };
-  ZonesBalanced: { True: "NoZoneHasMajority"; False: "MajorityInOneZone" };
+  ZonesBalanced: { True: "NoZoneHasMajority"; False: "MajorityInOneZone" | "HalfInOneZone" };
   DeletionProtected: {
     True: "ProtectionEnforced";
     False: "ProtectionNotEnforced";

@@ -34,6 +34,7 @@ export interface ClusterObservation
     | "copyWaits"
     | "silentMachines"
     | "zones"
+    | "unplacedPods"
     | "authCommand"
     | "encryptsByDefault"
     | "makesBackups"

@@ -246,6 +246,8 @@ export interface HostObservation {
   readonly copyWaits?: string | null;
   /** The zones of the pods. It is absent on a local machine, and where they are unknown. */
   readonly zones?: Zones | undefined;
+  /** The pods that wait for a place at their volumes. It is absent on a local machine. */
+  readonly unplacedPods?: readonly UnplacedPod[];
   /** The Kubernetes nodes of unready pods that are known not to be ready themselves. */
   readonly silentMachines?: ReadonlySet<string>;
   /** Whether new clusters get TLS certificates even if their spec does not ask for them. */
@@ -280,6 +282,29 @@ export interface Zones {
    * the members change, and if the operator could list all Kubernetes nodes.
    */
   readonly open?: ReadonlySet<string>;
+}
+
+/**
+ * A pod that the scheduler has refused although its volume exists. It has strict spread
+ * constraints, which leave out the pods that the operator marks as uncounted.
+ */
+export interface UnplacedPod {
+  readonly ordinal: number;
+  /** Whether the scheduler names a spread constraint among its reasons. */
+  readonly isRefusedForSpread: boolean;
+  /** When the operator last marked the pod as uncounted, or null if that is not recorded. */
+  readonly uncountedAtMs: number | null;
+  /** The strict constraints. The list is empty if the Kubernetes nodes are unknown. */
+  readonly limits: readonly SpreadLimit[];
+}
+
+/** A strict spread constraint, with the placed pods that it selects unless they are uncounted. */
+export interface SpreadLimit {
+  readonly maxSkew: number;
+  /** The ordinals of the pods in each domain, such as a zone. */
+  readonly domains: readonly (readonly number[])[];
+  /** The domains in which the waiting pod could use its volume. */
+  readonly reachable: readonly (readonly number[])[];
 }
 
 /** Says whether the scheduler should count a pod when it spreads new ones. */

@@ -25,6 +25,7 @@ import {
   podOrdinal,
   selectorText,
   statefulSetName,
+  UNCOUNTED_AT_ANNOTATION,
   UNCOUNTED_LABEL,
 } from "../crd/names.ts";
 import { auxiliaryPolicyName, networkPolicyName } from "./manifests/network-policy.ts";
@@ -214,6 +215,10 @@ export class KubernetesHost implements Host {
       workload,
       zones: await this.#kubernetesNodes.zonesOf(
         { pods: pods.items, status: cluster.status },
+        signal,
+      ),
+      unplacedPods: await this.#kubernetesNodes.unplacedPods(
+        { clusterName: key.name, pods: pods.items, claims },
         signal,
       ),
       silentMachines: new Set(
@@ -536,8 +541,10 @@ export class KubernetesHost implements Host {
   ): Promise<void> {
     const ref = { kind: PODS, namespace, name: podName(name, ordinal) };
     const labels = { [UNCOUNTED_LABEL]: isCounted ? null : "true" };
+    const now = new Date(this.#unixMs()).toISOString();
+    const annotations = { [UNCOUNTED_AT_ANNOTATION]: isCounted ? null : now };
     try {
-      await this.#client.mergePatch(ref, { metadata: { labels } }, signal);
+      await this.#client.mergePatch(ref, { metadata: { labels, annotations } }, signal);
     } catch (error) {
       if (!(error instanceof HostError && error.code === "NOT_FOUND")) {
         throw error;

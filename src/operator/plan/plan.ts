@@ -28,6 +28,7 @@ import { activeRestore } from "../crd/restore.ts";
 import { decideRestore } from "./restore.ts";
 import { planRoll } from "./roll.ts";
 import { transferFrom } from "../members/scale-in.ts";
+import { isPlacingMember } from "../members/kept-out.ts";
 import { miscountedPods } from "../members/spread.ts";
 import { volumeChangeOf } from "../members/volume-change.ts";
 import type { MembershipIntent } from "../members/intent.ts";
@@ -227,13 +228,23 @@ function decide(facts: Facts): Step {
   if (miscounted.length > 0) {
     return { kind: "setCounted", pods: miscounted };
   }
-  return (
+  const step =
     ensureStep(facts) ??
     restoreStep(facts) ??
     recoveryStep(facts) ??
     roll() ??
-    decideIdentity(facts)
-  );
+    decideIdentity(facts);
+  return isPlacingMember(facts) && startsVolume(step, facts) ? wait(facts, "Scaling") : step;
+}
+
+/** Whether a step makes the StatefulSet create a volume that is spread against the members. */
+function startsVolume(step: Step, { observation: { volumes } }: Facts): boolean {
+  if (step.kind !== "ensure") {
+    return step.kind === "discardVolume";
+  }
+  const { firstOrdinal = 0, size } = step.workload;
+  const present = volumes.filter(({ ordinal }) => ordinal >= firstOrdinal && ordinal < size);
+  return present.length < size - firstOrdinal;
 }
 
 /**
