@@ -1,7 +1,8 @@
 import type { RaftClusterStatus } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
-import type { Zones } from "../facts/host.ts";
-import { countByMachine, machineFaultTolerance } from "../facts/placement.ts";
+import { claimName, podOrdinal, UNCOUNTED_AT_ANNOTATION } from "../crd/names.ts";
+import type { UnplacedPod, Zones } from "../facts/host.ts";
+import { countByMachine, isUnschedulable, machineFaultTolerance } from "../facts/placement.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { NODES, PERSISTENT_VOLUMES } from "../kube-runtime/kube-kinds.ts";
 import {
@@ -10,15 +11,18 @@ import {
   trueConditionOf,
 } from "../kube-runtime/kube-object.ts";
 import { matchesTerms } from "../kube-runtime/selectors.ts";
-import { isReady, isRunning } from "./pod-problem.ts";
+import { isReady, isRunning, podProblem } from "./pod-problem.ts";
 import type { KubernetesNodeState } from "./stuck-pod.ts";
 import {
   accepts,
+  isRefusedForSpread,
   isUsable,
   type PodPlacement,
+  spreadLimitsOf,
   type Stranding,
   usuallyAccepts,
   whyStranded,
+  yieldingConstraints,
 } from "./scheduling.ts";
 import type { Claim, KubeNode, NodeSelector, Pod } from "../kube-runtime/kube-types.ts";
 
@@ -158,7 +162,7 @@ export class KubernetesNodes {
         const terms = await this.#termsOfVolumes(pod, claims, signal);
         const restart = { pod, template: pod, pods: facts.pods, terms, nodes: all ?? [] };
         const canFollow = nodes.some((node) => terms.every((one) => matchesTerms(node, one)));
-        if (canFollow && whyStranded(restart) === null) {
+        if (canFollow && whyStranded({ ...restart, isOptional: true }) === null) {
           found.add(pod.metadata.name);
         }
       }
@@ -210,6 +214,40 @@ export class KubernetesNodes {
     return whyStranded({ ...facts, terms, nodes: all ?? [] });
   }
 
+  async unplacedPods(
+    facts: {
+      readonly clusterName: string;
+      readonly pods: readonly Pod[];
+      readonly claims: readonly Claim[];
+    },
+    signal: AbortSignal,
+  ): Promise<readonly UnplacedPod[]> {
+    const { clusterName, pods, claims } = facts;
+    const bound = claims
+      .filter(({ metadata, spec }) => spec?.volumeName && metadata.deletionTimestamp === undefined)
+      .map(({ metadata }) => metadata.name);
+    const refused = pods.filter(
+      (pod) => isUnschedulable({ problem: podProblem(pod) }) && yieldingConstraints(pod).length > 0,
+    );
+    const found: UnplacedPod[] = [];
+    for (const pod of refused) {
+      const ordinal = podOrdinal(clusterName, pod.metadata.name);
+      if (ordinal !== null && bound.includes(claimName(clusterName, ordinal))) {
+        const isForSpread = isRefusedForSpread(pod);
+        const terms = await this.#termsOfVolumes(pod, claims, signal);
+        const { all } = await this.#list(isForSpread ? NODES_OF_ROLL_MS : NODES_MS, signal);
+        const markedMs = Date.parse(pod.metadata.annotations?.[UNCOUNTED_AT_ANNOTATION] ?? "");
+        found.push({
+          ordinal,
+          isRefusedForSpread: isForSpread,
+          uncountedAtMs: Number.isNaN(markedMs) ? null : markedMs,
+          limits: all === null ? [] : spreadLimitsOf(clusterName, { pod, pods, terms, nodes: all }),
+        });
+      }
+    }
+    return found;
+  }
+
   /** Returns undefined for fewer than three scheduled pods, or if the zone of one is unknown. */
   async zonesOf(
     {
@@ -233,7 +271,9 @@ export class KubernetesNodes {
     const used = new Set(ofMachine.values());
     const { operation, replacements } = status ?? {};
     const isChanging = (operation ?? replacements?.volumeChange) !== undefined;
-    if (used.size >= 3 && !isChanging) {
+    // Three zones are enough to survive the loss of one, except for four members.
+    const enough = (status?.members ?? machines).length === 4 ? 4 : 3;
+    if (used.size >= enough && !isChanging) {
       return { ofMachine, usable: used };
     }
     // A member's volume is about to be deleted, on the assumption that its zone takes a new one.

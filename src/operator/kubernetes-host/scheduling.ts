@@ -1,4 +1,6 @@
 /** The parts of the scheduler's rules that the operator needs to foresee where a pod can run. */
+import { podOrdinal, UNCOUNTED_LABEL } from "../crd/names.ts";
+import type { SpreadLimit } from "../facts/host.ts";
 import type {
   KubeNode,
   NodeSelector,
@@ -8,7 +10,7 @@ import type {
   TopologySpreadConstraint,
 } from "../kube-runtime/kube-types.ts";
 import { matchesLabels, matchesTerms } from "../kube-runtime/selectors.ts";
-import { isReady } from "./pod-problem.ts";
+import { isReady, podProblem } from "./pod-problem.ts";
 
 /** What a pod or its template says about where the pod may run. */
 export interface PodPlacement {
@@ -26,6 +28,8 @@ export interface Restart {
   readonly terms: readonly (NodeSelector | undefined)[];
   /** All Kubernetes nodes, including those that take no pods now. */
   readonly nodes: readonly KubeNode[];
+  /** True if nobody has asked for the restart, so that it must not need uncounted pods. */
+  readonly isOptional?: boolean;
 }
 
 export interface Stranding {
@@ -59,6 +63,10 @@ export function whyStranded(restart: Restart): Stranding | null {
   if (selected.length === 0 && excludesPlaceOf(own, restart)) {
     const why = "its nodeSelector or node affinity excludes the place of its volume; change that";
     return { why, isCuredByNewVolume: nodes.some(isOpen) };
+  }
+  // The operator gets the successor past its spread constraints, by marking pods as uncounted.
+  if (restart.isOptional !== true && heedsUncounted(pod) && heedsUncounted(template)) {
+    return null;
   }
   for (const constraint of template.spec?.topologySpreadConstraints ?? []) {
     const { topologyKey: key, whenUnsatisfiable, maxSkew } = constraint;
@@ -104,29 +112,94 @@ function skewIn(
   constraint: TopologySpreadConstraint,
   { pod, template, pods, nodes }: Restart,
 ): number {
-  const { topologyKey, labelSelector, minDomains = 1, matchLabelKeys = [] } = constraint;
+  const { labelSelector, minDomains = 1, matchLabelKeys = [] } = constraint;
   // With matchLabelKeys, the count depends on labels that only the successor itself will have.
   if (labelSelector === undefined || matchLabelKeys.length > 0) {
     return 0;
   }
   const isSelected = ({ metadata }: PodPlacement): boolean =>
     matchesLabels(metadata?.labels ?? {}, labelSelector);
-  const counted = pods.filter(
-    (one) => one !== pod && one.metadata.deletionTimestamp === undefined && isSelected(one),
-  );
-  const counts = new Map<string, number>();
+  const counted = pods.filter((one) => one !== pod && isSelected(one));
+  const domains = podsByDomain(constraint, { template, pods: counted, nodes });
+  const counts = [...domains.values()].map(({ length }) => length);
+  const least = counts.length < minDomains ? 0 : Math.min(...counts);
+  return (domains.get(domain)?.length ?? 0) + Number(isSelected(template)) - least;
+}
+
+/** Groups the placed pods by the domains that a constraint compares, including the empty ones. */
+function podsByDomain(
+  constraint: TopologySpreadConstraint,
+  { template, pods, nodes }: Pick<Restart, "template" | "pods" | "nodes">,
+): ReadonlyMap<string, readonly Pod[]> {
+  const present = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const domains = new Map<string, readonly Pod[]>();
   for (const node of nodes) {
-    const value = node.metadata.labels?.[topologyKey];
+    const value = node.metadata.labels?.[constraint.topologyKey];
     const isEligible =
       (constraint.nodeAffinityPolicy === "Ignore" || isSelectedBy(template, node)) &&
       (constraint.nodeTaintsPolicy !== "Honor" || isToleratedBy(template, node));
     if (value !== undefined && isEligible) {
-      const here = counted.filter(({ spec }) => spec?.nodeName === node.metadata.name);
-      counts.set(value, (counts.get(value) ?? 0) + here.length);
+      const here = present.filter(({ spec }) => spec?.nodeName === node.metadata.name);
+      domains.set(value, [...(domains.get(value) ?? []), ...here]);
     }
   }
-  const least = counts.size < minDomains ? 0 : Math.min(...counts.values());
-  return (counts.get(domain) ?? 0) + Number(isSelected(template)) - least;
+  return domains;
+}
+
+/** Whether all constraints leave out uncounted pods, which those from before 0.6.0 do not. */
+function heedsUncounted({ spec }: PodPlacement): boolean {
+  return (spec?.topologySpreadConstraints ?? []).every(
+    (constraint) => constraint.labelSelector === undefined || excludesUncounted(constraint),
+  );
+}
+
+function excludesUncounted({ labelSelector }: TopologySpreadConstraint): boolean {
+  return labelSelector?.matchExpressions?.some(({ key }) => key === UNCOUNTED_LABEL) === true;
+}
+
+/** Returns the strict constraints that the operator can get a pod past, by marking pods. */
+export function yieldingConstraints({ spec }: Pod): readonly TopologySpreadConstraint[] {
+  return (spec?.topologySpreadConstraints ?? []).filter(
+    (one) => one.whenUnsatisfiable === "DoNotSchedule" && excludesUncounted(one),
+  );
+}
+
+/**
+ * Whether the scheduler has refused a Kubernetes node for the skew that the pod would cause. It
+ * checks cordons, taints, resources and volumes first, so that node has passed those checks.
+ */
+export function isRefusedForSpread(pod: Pod): boolean {
+  return /topology spread constraints(?! \(missing required label)/.test(podProblem(pod) ?? "");
+}
+
+/** Describes what the strict constraints of a pod that waits for a place are counting. */
+export function spreadLimitsOf(
+  clusterName: string,
+  { pod, pods, terms, nodes }: Pick<Restart, "pod" | "pods" | "terms" | "nodes">,
+): readonly SpreadLimit[] {
+  const reachable = nodes.filter((node) => terms.every((one) => matchesTerms(node, one)));
+  const open = reachable.filter((node) => isUsable(node) && accepts(node, pod));
+  const places = open.length > 0 ? open : reachable;
+  const own = pod.metadata.labels ?? {};
+  const ordinalsOf = (some: readonly Pod[]): readonly number[] =>
+    some.flatMap(({ metadata }) => podOrdinal(clusterName, metadata.name) ?? []);
+  return yieldingConstraints(pod).map((constraint) => {
+    const { topologyKey, maxSkew, labelSelector, minDomains = 1, matchLabelKeys = [] } = constraint;
+    const selected = pods.filter(({ metadata }) => {
+      const { [UNCOUNTED_LABEL]: _mark, ...labels } = metadata.labels ?? {};
+      const isAlike = matchLabelKeys.every((key) => !(key in own) || own[key] === labels[key]);
+      return isAlike && matchesLabels(labels, labelSelector ?? {});
+    });
+    const found = [...podsByDomain(constraint, { template: pod, pods: selected, nodes })];
+    const names = new Set(places.map(({ metadata }) => metadata.labels?.[topologyKey]));
+    const domains = found.map(([, here]) => ordinalsOf(here));
+    return {
+      maxSkew,
+      // The scheduler takes a domain that minDomains asks for in vain as an empty one.
+      domains: domains.length < minDomains ? [...domains, []] : domains,
+      reachable: found.filter(([name]) => names.has(name)).map(([, here]) => ordinalsOf(here)),
+    };
+  });
 }
 
 export function isUsable(node: KubeNode): boolean {

@@ -1,8 +1,9 @@
 import type { MemberStatus } from "../crd/api-types.ts";
 import { activeRestore, isIrreversible } from "../crd/restore.ts";
 import type { PodCounting, Zones } from "../facts/host.ts";
-import { isUnschedulable, zoneWithMajority } from "../facts/placement.ts";
+import { zoneWithMajority } from "../facts/placement.ts";
 import { type Blocked, blockedBy } from "./decision.ts";
+import { countedBesideUnplaced, unplacedMembers } from "./kept-out.ts";
 import { isMemberless } from "./memberless.ts";
 import type { MembershipView, PlanFacts, ViewMember } from "./membership-view.ts";
 import { wantedOrdinals } from "./ordinals.ts";
@@ -13,19 +14,35 @@ import { wantedOrdinals } from "./ordinals.ts";
  * A new volume stays in the zone of its first pod, and the scheduler chooses that zone by counting
  * the cluster's pods. Pods that are about to go would make their zones look taken, so they are left
  * out of the count. The choice itself remains the scheduler's, within the user's constraints.
+ *
+ * The labels must be written in the order of the result.
  */
 export function miscountedPods(facts: PlanFacts): readonly PodCounting[] {
   const pods = facts.observation.pods.map(({ pod }) => pod);
   if (pods.every(({ isCounted }) => isCounted === undefined)) {
     return [];
   }
-  const isCounted = countingRule(facts);
-  return pods
-    .filter((pod) => !pod.terminating && pod.isCounted !== isCounted(pod.ordinal))
-    .map(({ ordinal }) => ({ ordinal, isCounted: isCounted(ordinal) }));
+  const present = pods.filter(({ terminating }) => !terminating);
+  const staying = present.map(({ ordinal }) => ordinal).filter(stayingRule(facts));
+  const counted = countedBesideUnplaced(facts, staying);
+  const wrong = present
+    .filter(({ ordinal, isCounted }) => isCounted !== counted.has(ordinal))
+    .map(({ ordinal }) => ordinal);
+  if (wrong.length === 0) {
+    return [];
+  }
+  // The scheduler of Kubernetes 1.30 retries a pod when that pod changes, but not when the labels
+  // of its neighbours do. So the waiting pods are written last, even if they have their label.
+  const waiting = unplacedMembers(facts)
+    .map(({ ordinal }) => ordinal)
+    .filter((ordinal) => !counted.has(ordinal));
+  // Labels are removed before others are added, so that no zone looks too empty in between.
+  return [...wrong.filter((ordinal) => !waiting.includes(ordinal)), ...waiting]
+    .map((ordinal) => ({ ordinal, isCounted: counted.has(ordinal) }))
+    .toSorted((one, other) => Number(other.isCounted) - Number(one.isCounted));
 }
 
-function countingRule(facts: PlanFacts): (ordinal: number) => boolean {
+function stayingRule(facts: PlanFacts): (ordinal: number) => boolean {
   const { cluster, pods } = facts.observation;
   const restore = activeRestore(cluster);
   const restored = pods.find(({ pod }) => pod.ordinal === restore?.ordinal)?.pod;
@@ -37,49 +54,10 @@ function countingRule(facts: PlanFacts): (ordinal: number) => boolean {
   }
   const wanted = wantedOrdinals(facts);
   const givingWay = restore === null ? voterGivingWay(facts, wanted) : null;
-  const inTheWay = [...emptyPodsInTheWay(facts), ...podOnEarlierVolume(facts)];
   return (ordinal) =>
     ordinal !== restore?.ordinal &&
-    !inTheWay.includes(ordinal) &&
     ordinal !== givingWay?.ordinal &&
     (wanted.includes(ordinal) || !isMemberless(ordinal, facts));
-}
-
-/**
- * Returns the ordinals of the pods on empty volumes, while a member's pod finds no place. If all
- * pods start at once, a lost volume may be created anew in the zone of a member whose pod comes a
- * moment later. That member cannot go elsewhere, and the quorum may depend on it.
- */
-function emptyPodsInTheWay(facts: PlanFacts): readonly number[] {
-  const { pods, volumes } = facts.observation;
-  const isKeptOut = pods.some(
-    ({ pod }) =>
-      isUnschedulable(pod) &&
-      !isMemberless(pod.ordinal, facts) &&
-      volumes.some(({ ordinal, claim }) => ordinal === pod.ordinal && claim?.isUnused === false),
-  );
-  return pods
-    .filter(({ report }) => report.kind === "answered" && report.status.state === "Unassigned")
-    .flatMap(({ pod }) => (isKeptOut ? [pod.ordinal] : []));
-}
-
-/**
- * Returns the ordinal of a new member whose pod finds no place on a volume from earlier, such as a
- * retained one. Only that pod can tell whether the volume is stale, and the volume's zone may have
- * filled up meanwhile.
- */
-function podOnEarlierVolume({ observation }: PlanFacts): readonly number[] {
-  const { cluster, pods, volumes } = observation;
-  const operation = cluster.status?.operation;
-  if (operation?.type !== "AddMember" || operation.storeID !== undefined) {
-    return [];
-  }
-  const { ordinal, volumeUID } = operation;
-  const isEarlier = volumes.some(
-    ({ uid, claim }) => uid === volumeUID && claim?.isUnused === false,
-  );
-  const isKeptOut = pods.some(({ pod }) => pod.ordinal === ordinal && isUnschedulable(pod));
-  return isEarlier && isKeptOut ? [ordinal] : [];
 }
 
 /**
@@ -87,7 +65,7 @@ function podOnEarlierVolume({ observation }: PlanFacts): readonly number[] {
  * zone. This is the extra member of a change of volumes, or the survivor of a recovery.
  *
  * In every other case the voter has to count. Otherwise its zone could get more pods than a strict
- * constraint allows, and its own pod could not be scheduled again after a restart.
+ * constraint allows.
  */
 function voterGivingWay(
   { observation: { cluster, zones }, assessment }: PlanFacts,

@@ -1,9 +1,9 @@
-import { zoneWithMajority } from "../facts/placement.ts";
 import { type ConditionFacts, conditionOf, kept, no, type VerdictOf, yes } from "./verdict.ts";
 
 /**
- * Computes the status condition ZonesBalanced, which warns if one zone holds a majority of the
- * voters. A cluster has it only if it could avoid that, with three voters and three usable zones.
+ * Computes the status condition ZonesBalanced, which warns if one zone holds at least half of the
+ * voters and a better spread is possible. A cluster has it only with three voters and three usable
+ * zones.
  */
 export function zonesBalancedVerdict({
   observation: { cluster, zones },
@@ -24,13 +24,25 @@ export function zonesBalancedVerdict({
     const before = conditionOf(cluster, "ZonesBalanced");
     return before === undefined ? null : kept(before);
   }
-  const zone = zoneWithMajority(places);
-  if (zone === null) {
+  const usable = [...zones.usable].toSorted();
+  const bySize = usable
+    .map((zone) => ({ zone, held: voters.filter((_, at) => places[at] === zone) }))
+    .toSorted((one, other) => other.held.length - one.held.length);
+  const [fullest] = bySize;
+  if (fullest === undefined || fullest.held.length < voters.length / 2) {
     return yes("NoZoneHasMajority", "no zone holds a majority of the voters");
   }
-  const crowded = voters.filter((_, at) => places[at] === zone).map(({ podName }) => podName);
+  const { zone, held } = fullest;
+  const names = held.map(({ podName }) => podName).join(", ");
+  const risk = `the zone ${zone} holds ${held.length} of ${voters.length} voters (${names}), so its loss would stop all writes`;
+  if (bySize.every((other) => held.length - other.held.length <= 1)) {
+    return yes(
+      "NoZoneHasMajority",
+      `${risk}, but ${usable.length} zones allow no better spread: use an odd number of members`,
+    );
+  }
   return no(
-    "MajorityInOneZone",
-    `the zone ${zone} holds ${crowded.length} of ${voters.length} voters (${crowded.join(", ")}), so its loss would stop all writes, although the members could use the zones ${[...zones.usable].toSorted().join(", ")}: see "Zones" in docs/operating/production.md`,
+    held.length > voters.length / 2 ? "MajorityInOneZone" : "HalfInOneZone",
+    `${risk}, although the members could use the zones ${usable.join(", ")}: see docs/operating/zones.md`,
   );
 }
