@@ -15,7 +15,7 @@ export const COUNTERS = [
   "volumesGrown",
   "volumesReplaced",
   "extraMembersKept",
-  "restartsHeld",
+  "keptOutPodsPlaced",
   "lostQuorums",
   "recoveries",
   "restores",

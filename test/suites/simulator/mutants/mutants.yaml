@@ -1540,18 +1540,18 @@ mutants:
           : (whyExtraMemberStays(view, victim) ?? startRemoval(view, victim));
         after: |-
           : startRemoval(view, victim);
-  - name: roll-strands-a-pod
+  - name: spread-keeps-a-member-from-its-volume
     group: operator
-    rule: "a rolling update restarts no pod that could not be scheduled again"
-    source: "docs/operating/production.md"
+    rule: "spread constraints never keep a member from the volume that it has"
+    source: "docs/operating/zones.md"
     killedBy: sim
     profile: zones
     edits:
-      - file: src/operator/kubernetes-host/scheduling.ts
+      - file: src/operator/members/kept-out.ts
         before: |-
-          if (whenUnsatisfiable === "DoNotSchedule" && skew > maxSkew) {
+          needsItsVolume(ordinal, facts));
         after: |-
-          if (whenUnsatisfiable === "DoNotSchedule" && skew > maxSkew + 1) {
+          needsItsVolume(ordinal, facts) && ordinal < 0);
   - name: restore-drops-a-fence
     group: operator
     rule: "a tenant that is fenced stays fenced after a restore in place"

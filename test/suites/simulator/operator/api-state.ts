@@ -36,6 +36,8 @@ export interface StoredPod {
   readonly constraints: readonly TopologySpreadConstraint[];
   /** Whether the operator has told the scheduler not to count it. */
   readonly isUncounted?: boolean;
+  /** Whether the scheduler has tried the pod, and found no zone for it. */
+  readonly wasRefused?: boolean;
   /** The zone that the scheduler has chosen, if the simulation has zones. */
   readonly zone?: string;
   readonly createdUs: number;

@@ -10,6 +10,7 @@ import {
   claimName,
   CONTAINER_NAME,
   podOrdinal,
+  UNCOUNTED_AT_ANNOTATION,
   UNCOUNTED_LABEL,
 } from "../../../../src/operator/crd/names.ts";
 import { integerAt, textAt, valueAt } from "../../../../src/utils/json.ts";
@@ -41,7 +42,10 @@ export function answerPods(call: KubeCall, parts: KubeParts, objects: FakeApiObj
   const mark = valueAt(request.body, "metadata", "labels", UNCOUNTED_LABEL);
   if (request.method === "PATCH" && mark !== undefined) {
     tell(parts, call.caller, `has ${pod.name} ${mark === null ? "counted" : "uncounted"}`);
-    parts.api.putPod({ ...pod, isUncounted: mark !== null });
+    const at = valueAt(request.body, "metadata", "annotations", UNCOUNTED_AT_ANNOTATION);
+    const { [UNCOUNTED_AT_ANNOTATION]: _before, ...kept } = pod.annotations;
+    const annotations = typeof at === "string" ? { ...kept, [UNCOUNTED_AT_ANNOTATION]: at } : kept;
+    parts.api.putPod({ ...pod, annotations, isUncounted: mark !== null });
     return { status: 200, body: toObject(pod, parts) };
   }
   if (request.method !== "DELETE") {
@@ -108,6 +112,13 @@ function remove(pod: StoredPod, { caller }: KubeCall, parts: KubeParts): void {
   parts.pods.terminate(pod);
 }
 
+const REFUSED = {
+  type: "PodScheduled",
+  status: "False",
+  reason: "Unschedulable",
+  message: "1 node(s) didn't match pod topology spread constraints",
+};
+
 /** Each ordinal has a Kubernetes node of its own. */
 function toObject(pod: StoredPod, { clock, simulation }: KubeParts): FakeObject {
   const isWaiting = simulation.options.zones !== undefined && pod.zone === undefined;
@@ -136,13 +147,14 @@ function toObject(pod: StoredPod, { clock, simulation }: KubeParts): FakeObject 
     },
     spec: {
       ...(isWaiting ? {} : { nodeName: machineName(ordinal, pod.zone) }),
+      topologySpreadConstraints: JSON.parse(JSON.stringify(pod.constraints)) as Json,
       volumes: [{ persistentVolumeClaim: { claimName: claimName(KEY.name, ordinal) } }],
     },
     status: {
       phase: pod.phase === "running" ? "Running" : "Pending",
       conditions: [
         { type: "Ready", status: pod.isReady ? "True" : "False" },
-        ...(isWaiting ? [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }] : []),
+        ...(isWaiting && pod.wasRefused === true ? [REFUSED] : []),
       ],
       containerStatuses: [{ name: CONTAINER_NAME, restartCount: pod.restarts, state }],
     },

@@ -220,7 +220,6 @@ export class OperatorChecks implements Check {
         `${by} deletes ${pod.name}, which runs what the spec asks for`,
       );
     }
-    this.zones.rolling(pod, seen);
     // One that is not ready, or does not run, serves nobody: the plan lets it go at once, for its
     // new template may be what it waits for.
     if (pod.isReady && this.#simulation.process(pod.ordinal).life !== null) {

@@ -275,6 +275,9 @@ export class Pods {
         this.scheduler.place(pod);
       }
     } else if (pod.phase === "pending" && claim?.isTerminating === false) {
+      if (pod.wasRefused === true && pod.isUncounted === true) {
+        this.#simulation.coverage.add("keptOutPodsPlaced");
+      }
       this.#busy.add(pod.uid);
       world.schedule(this.#random.exponential(this.#tickUs), () =>
         this.#begin(pod.uid, pod.ordinal),

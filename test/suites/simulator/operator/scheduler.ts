@@ -38,7 +38,6 @@ export class Scheduler {
     this.#random = dependencies.random;
   }
 
-  /** Does nothing if the pod fits nowhere. */
   place(pod: StoredPod): void {
     const claim = this.#api.state.claims.get(pod.ordinal);
     const [constraint] = pod.constraints;
@@ -55,6 +54,8 @@ export class Scheduler {
       const zone = this.#random.pick(choices);
       this.#api.putClaim({ ...claim, zone });
       this.#api.putPod({ ...pod, zone });
+    } else if (pod.wasRefused !== true) {
+      this.#api.putPod({ ...pod, wasRefused: true });
     }
   }
 

@@ -9,7 +9,6 @@ import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
 import { KEY } from "./api-state.ts";
 import type { KubeApi } from "./kube-api.ts";
-import type { OperatorChecks } from "./operator-checks.ts";
 import type { Pods } from "./pods.ts";
 import { machineName, zoneNames } from "./scheduler.ts";
 
@@ -38,7 +37,6 @@ export interface ZonesDependencies {
   readonly api: ApiServer;
   readonly kube: KubeApi;
   readonly pods: Pods;
-  readonly checks: OperatorChecks;
 }
 
 /** The Kubernetes nodes of the zones, and a person who looks after the spread of the members. */
@@ -91,7 +89,6 @@ export class Zones {
       if (this.#replaceMisplaced()) {
         pods.scheduler.isCareful = true;
       }
-      this.#relax();
       simulation.world.schedule(LOOK_TICKS * simulation.options.tickMs * 1000, () => this.goOn());
     }
   }
@@ -116,28 +113,6 @@ export class Zones {
     const request = { nodeID: member.nodeID, acceptsDataLoss: false };
     api.annotate({ [REPLACE_MEMBER]: replaceRequestText(clusterID, request) });
     return true;
-  }
-
-  /**
-   * Scaling in, a lost volume or a constraint that came later can leave more members in a zone than
-   * the constraint allows. Every other cluster must settle without this help.
-   */
-  #relax(): void {
-    const { api, checks, simulation } = this.#parts;
-    const { cluster, pods } = api.state;
-    const { strict, keepsSize } = simulation.options.zones ?? {};
-    const counts = [...checks.zones.countsOf(cluster?.status?.members).values()];
-    const isSkewed = Math.max(...counts) - Math.min(...counts) > 1;
-    const isHeld = this.#stalled?.reason === "RestartWouldStrandPod";
-    const isStuck = isHeld || [...pods.values()].some(({ zone }) => zone === undefined);
-    const hasCause =
-      strict !== "always" || !keepsSize || simulation.coverage.get("lostVolumes") > 0;
-    const mayHelp = cluster?.spec.podTemplate !== undefined && hasCause;
-    if (mayHelp && isSkewed && isStuck) {
-      simulation.coverage.add("restartsHeld", Number(isHeld));
-      this.#tell("relaxes the spread");
-      api.changeSpec(({ podTemplate: _strict, ...relaxed }) => relaxed);
-    }
   }
 
   #tell(text: string): void {

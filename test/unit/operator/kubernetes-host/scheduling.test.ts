@@ -1,13 +1,21 @@
 import { expect, it } from "vitest";
+import { UNCOUNTED_LABEL } from "../../../../src/operator/crd/names.ts";
 import type { KubeNode, Pod } from "../../../../src/operator/kube-runtime/kube-types.ts";
 import { whyStranded } from "../../../../src/operator/kubernetes-host/scheduling.ts";
 
 const LABELS = { app: "demo" };
+/** Like all constraints from before 0.6.0, this one counts the pods that the operator has marked. */
 const STRICT = {
   topologyKey: "zone",
   maxSkew: 1,
   whenUnsatisfiable: "DoNotSchedule",
   labelSelector: { matchLabels: LABELS },
+};
+const YIELDING = {
+  labelSelector: {
+    matchLabels: LABELS,
+    matchExpressions: [{ key: UNCOUNTED_LABEL, operator: "DoesNotExist" }],
+  },
 };
 
 interface Case {
@@ -18,6 +26,8 @@ interface Case {
   readonly cordoned?: string;
   readonly tainted?: string;
   readonly isVolumeFree?: boolean;
+  readonly isOptional?: boolean;
+  readonly isPodOld?: boolean;
 }
 
 function why({
@@ -27,6 +37,8 @@ function why({
   cordoned = "",
   tainted = "",
   isVolumeFree,
+  isOptional = false,
+  isPodOld = false,
 }: Case) {
   const nodes = ["a1", "a2", "b1", "c1"].map((name) => ({
     metadata: { name, labels: { zone: name.charAt(0), pool: name === "c1" ? "other" : "db" } },
@@ -38,7 +50,10 @@ function why({
   })) as unknown as KubeNode[];
   const pods = places
     .split(" ")
-    .map((nodeName) => ({ metadata: { labels: LABELS }, spec: { nodeName } })) as unknown as Pod[];
+    .map((nodeName) => ({
+      metadata: { labels: LABELS },
+      spec: { nodeName, topologySpreadConstraints: isPodOld ? [STRICT] : [] },
+    })) as unknown as Pod[];
   const zone = { key: "zone", operator: "In", values: [places.charAt(0)] };
   const terms = [isVolumeFree ? undefined : { nodeSelectorTerms: [{ matchExpressions: [zone] }] }];
   const topologySpreadConstraints = [{ ...STRICT, ...constraint }];
@@ -46,11 +61,12 @@ function why({
     metadata: { labels: LABELS },
     spec: { containers: [], nodeSelector, topologySpreadConstraints },
   };
-  return whyStranded({ pod: pods[0]!, template, pods, terms, nodes });
+  return whyStranded({ pod: pods[0]!, template, pods, terms, nodes, isOptional });
 }
 
 it.each<[string, Case]>([
   ["each zone has one", { pods: "a1 b1 c1" }],
+  ["the operator can get it past the skew", { pods: "a1 a2 b1", constraint: YIELDING }],
   ["five are spread", { pods: "a1 a2 b1 b1 c1" }],
   ["it is alone in its zone", { pods: "b1 a1 a2" }],
   [
@@ -79,6 +95,9 @@ it.each<[string, Case, string]>([
     { pods: "a1 a2 b1", nodeSelector: { pool: "db" }, constraint: { minDomains: 3 } },
     "a skew of 2",
   ],
+  ["it is from before 0.6.0", { pods: "a1 a2 b1", constraint: YIELDING, isPodOld: true }, "skew"],
+  ["it only moves", { pods: "a1 a2 b1", constraint: YIELDING, isOptional: true }, "skew"],
+  ["no label helps", { pods: "a1 b1 c1", constraint: YIELDING, cordoned: "a1 a2" }, "cordoned"],
   ["its whole zone is cordoned", { pods: "a1 b1 c1", cordoned: "a1 a2" }, "cordoned, tainted"],
   ["its whole zone is tainted", { pods: "a1 b1 c1", tainted: "a1 a2" }, "cordoned, tainted"],
   ["another zone is selected", { pods: "a1 b1 c1", nodeSelector: { zone: "b" } }, "excludes the"],

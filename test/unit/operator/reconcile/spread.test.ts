@@ -3,7 +3,7 @@ import type { RaftCluster } from "../../../../src/operator/crd/api-types.ts";
 import type { HostObservation, PodCounting } from "../../../../src/operator/facts/host.ts";
 import { makeSpec } from "./fake-world.ts";
 import { ReplacementWorld } from "./replacement-world.ts";
-import { everyViolation, scale, settle, voterOrdinals } from "./scaling-world.ts";
+import { everyViolation, Killed, scale, settle, voterOrdinals } from "./scaling-world.ts";
 
 const ZONES = ["a", "b", "c"];
 
@@ -16,6 +16,10 @@ class ZonalWorld extends ReplacementWorld {
   /** The zones that take new pods. */
   open = ZONES;
   areZonesKnown = true;
+  /** The ordinals of the pods that the scheduler refuses, and whether it blames the spread. */
+  readonly refused = new Map<number, boolean>();
+  nowMs = 1_000_000;
+  readonly #markedMs = new Map<number, number>();
   /** Chooses among the emptiest zones. This choice harms a spread most if the count is wrong. */
   choose = (zones: readonly string[]): string | undefined =>
     zones.toSorted((one, other) => this.#votersIn(other) - this.#votersIn(one))[0];
@@ -36,12 +40,32 @@ class ZonalWorld extends ReplacementWorld {
       .join("");
   }
 
+  get uncountedOrdinals(): readonly number[] {
+    return [...this.pods].filter(([, { uid }]) => this.uncounted.has(uid)).map(([at]) => at);
+  }
+
+  refuse(ordinal: number, reason: "spread" | "cpu"): void {
+    this.starting.add(ordinal);
+    this.refused.set(ordinal, reason === "spread");
+  }
+
+  placeAll(): void {
+    this.starting.clear();
+    this.refused.clear();
+  }
+
+  settleAfter(seconds: number): Promise<void> {
+    this.nowMs += seconds * 1000;
+    return settle(this, { nowMs: () => this.nowMs });
+  }
+
   zoneAt(ordinal: number): string {
     return this.zones.get(this.volumes.get(ordinal)?.uid ?? "") ?? "";
   }
 
   setCounted(_cluster: RaftCluster, { ordinal, isCounted }: PodCounting): Promise<void> {
     this.writes.push("setCounted");
+    this.#markedMs.set(ordinal, this.nowMs);
     this.uncounted[isCounted ? "delete" : "add"](this.pods.get(ordinal)?.uid ?? "");
     return Promise.resolve();
   }
@@ -55,7 +79,15 @@ class ZonalWorld extends ReplacementWorld {
       machine: this.zoneAt(pod.ordinal),
       isCounted: !this.uncounted.has(pod.uid),
     }));
-    return seen && { ...seen, pods, zones: this.areZonesKnown ? zones : undefined };
+    const unplacedPods = [...this.refused]
+      .filter(([ordinal]) => this.pods.has(ordinal))
+      .map(([ordinal, isRefusedForSpread]) => ({
+        ordinal,
+        isRefusedForSpread,
+        uncountedAtMs: this.#markedMs.get(ordinal) ?? null,
+        limits: [],
+      }));
+    return seen && { ...seen, pods, unplacedPods, zones: this.areZonesKnown ? zones : undefined };
   }
 
   #votersIn(zone: string): number {
@@ -188,19 +220,88 @@ it("finishes scaling in, and warns, if the remaining members share a zone", asyn
   expect(world.condition("ZonesBalanced")).toBe("False/MajorityInOneZone");
 });
 
-it("stops counting a pod on an empty volume while a member's pod finds no place", async () => {
+describe("a member whose pod finds no place", () => {
+  it("is uncounted until it is placed, also without a quorum", async () => {
+    const world = await ZonalWorld.inZones(3);
+    world.loseVolume(0);
+    world.refuse(1, "spread");
+
+    await settle(world);
+    expect(world.uncountedOrdinals).toEqual([1]);
+
+    world.placeAll();
+    await settle(world);
+    expect([world.uncounted.size, world.condition("Ready")]).toEqual([0, "True/MembersReady"]);
+  });
+
+  it("gets attempts in which no pod is counted, if its neighbours are unknown", async () => {
+    const world = await ZonalWorld.inZones(7);
+    world.refuse(1, "spread");
+
+    const uncounted = [];
+    for (const seconds of [0, 29, 1, 14, 1, 30]) {
+      await world.settleAfter(seconds);
+      uncounted.push(world.uncounted.size);
+    }
+
+    expect(uncounted).toEqual([1, 1, 7, 7, 1, 7]);
+  });
+
+  it.each([
+    ["spread", true],
+    ["cpu", false],
+  ] as const)("for its %s holds back a new volume for one attempt: %s", async (reason, isHeld) => {
+    const world = await ZonalWorld.inZones(7);
+    const before = world.volumes.get(2)?.uid;
+    world.refuse(1, reason);
+    world.starting.add(2);
+    world.request(nodeAt(world, 2));
+
+    await settle(world);
+    expect(world.volumes.get(2)?.uid === before).toBe(isHeld);
+
+    await world.settleAfter(15);
+    expect(world.volumes.get(2)?.uid).not.toBe(before);
+  });
+
+  it("holds back the volume of an addition that has already begun", async () => {
+    const world = await ZonalWorld.inZones(5);
+    const crashPoint = (): void => {
+      if (world.current().status?.operation !== undefined) {
+        throw new Killed();
+      }
+    };
+    await expect(scale(world, 6, { crashPoint })).rejects.toThrow(Killed);
+    world.refuse(1, "spread");
+
+    await settle(world);
+    expect(world.volumes.size).toBe(5);
+
+    world.placeAll();
+    await settle(world);
+    expect(world.spread).toBe("aabbcc");
+  });
+
+  it.each(["spread", "cpu"] as const)("for its %s can be replaced at once", async (reason) => {
+    const world = await ZonalWorld.inZones(3);
+    const before = world.volumes.get(1)?.uid;
+    world.refuse(1, reason);
+
+    world.request(nodeAt(world, 1));
+    await settle(world);
+
+    expect(world.volumes.get(1)?.uid).not.toBe(before);
+    expect(world.zoneAt(1)).toBe("b");
+  });
+});
+
+it("goes on counting the pod of a new volume that was bound before the pod was placed", async () => {
   const world = await ZonalWorld.inZones(3);
-  world.loseVolume(0);
-  world.starting.add(1);
-  world.problems.set(1, "Unschedulable: 1 node(s) didn't match pod topology spread constraints");
+  world.created = (ordinal) => world.refuse(ordinal, "spread");
 
-  await settle(world);
-  expect([...world.uncounted]).toEqual([world.pods.get(0)?.uid]);
+  await scale(world, 4);
 
-  world.starting.clear();
-  world.problems.clear();
-  await settle(world);
-  expect([world.uncounted.size, world.condition("Ready")]).toEqual([0, "True/MembersReady"]);
+  expect([world.pods.size, world.uncounted.size]).toEqual([4, 0]);
 });
 
 it("stops counting a new member's pod that finds no place on a retained volume", async () => {
@@ -210,14 +311,12 @@ it("stops counting a new member's pod that finds no place on a retained volume",
   retain("Retain");
   await scale(world, 3);
   retain("Delete");
-  world.starting.add(3);
-  world.problems.set(3, "Unschedulable: 1 node(s) didn't match pod topology spread constraints");
+  world.refuse(3, "spread");
 
   await scale(world, 4);
   expect([...world.uncounted]).toEqual([world.pods.get(3)?.uid]);
 
-  world.starting.clear();
-  world.problems.clear();
+  world.placeAll();
   await settle(world);
   expect(voterOrdinals(world)).toEqual([0, 1, 2, 3]);
   expect(world.uncounted).not.toContain(world.pods.get(3)?.uid);
