@@ -23,7 +23,7 @@ export interface InformerOptions {
   readonly versionOf?: (object: KubeObject) => string;
   /**
    * Selects the fields that the informer caches for each object, besides its name, namespace,
-   * labels and resourceVersion. By default it caches no others.
+   * labels, resourceVersion and deletionTimestamp. By default it caches no others.
    */
   readonly keeps?: (object: KubeObject) => Readonly<Record<string, unknown>>;
   /**
@@ -146,8 +146,8 @@ export class Informer {
   }
 
   /**
-   * Returns the cached objects, which have only their name, namespace, labels, resourceVersion and
-   * the fields that the option `keeps` selected. They may lag behind the API server.
+   * Returns the cached objects, which have only their name, namespace, labels, resourceVersion,
+   * deletionTimestamp and the fields that `keeps` selected. They may lag behind the API server.
    */
   objects(): readonly KubeObject[] {
     return [...this.#objects.values()];
@@ -397,7 +397,7 @@ function keyOf(object: KubeObject): string {
  * informer caches only these, because no decision needs the rest.
  */
 function identityOf({ apiVersion, kind, metadata }: KubeObject): KubeObject {
-  const { name, namespace, uid, resourceVersion, labels } = metadata;
+  const { name, namespace, uid, resourceVersion, labels, deletionTimestamp } = metadata;
   return {
     apiVersion,
     kind,
@@ -407,6 +407,7 @@ function identityOf({ apiVersion, kind, metadata }: KubeObject): KubeObject {
       resourceVersion,
       ...(namespace === undefined ? {} : { namespace }),
       ...(labels === undefined ? {} : { labels }),
+      ...(deletionTimestamp === undefined ? {} : { deletionTimestamp }),
     },
   };
 }

@@ -226,6 +226,11 @@ export class MainLoop {
     return this.#informers.flatMap(({ primary, informer }) => (primary ? informer.objects() : []));
   }
 
+  /** Returns what the watches have kept of the objects of one kind. */
+  objectsOf(kind: ResourceKind): readonly KubeObject[] {
+    return this.#informers.flatMap((one) => (one.kind === kind ? one.informer.objects() : []));
+  }
+
   /** Whether the object is among those that the watches have reported. */
   hasSeen({ kind, namespace, name }: ObjectRef): boolean {
     const key = { namespace: namespace ?? "", name };

@@ -26,6 +26,7 @@ import type { ChooseRequest } from "./cluster-handle.ts";
 import { kubernetesAccess } from "./kubernetes-access.ts";
 import { loginHint } from "../shell/in-kubernetes.ts";
 import type { KubeEvent } from "../../../operator/kube-runtime/kube-types.ts";
+import { podProblem } from "../../../operator/kubernetes-host/pod-problem.ts";
 
 /**
  * The most attempts to update a Kubernetes resource. An update fails with a conflict, and is
@@ -244,6 +245,24 @@ export class KubernetesClusters {
     const scope = { namespace: this.#namespace, labelSelector: selectorText(cluster) };
     const { items } = await this.#client.list(PODS, scope, signal);
     return items.flatMap(({ metadata }) => podOrdinal(cluster, metadata.name) ?? []);
+  }
+
+  /**
+   * Returns why each Pending pod of a cluster has not started, by the pod's name. The result is
+   * empty for a user who may not list pods. @throws HostError
+   */
+  async pendingPods(cluster: string, signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
+    const scope = { namespace: this.#namespace, labelSelector: selectorText(cluster) };
+    try {
+      const { items } = await this.#client.list(PODS, scope, signal);
+      const pending = items.filter(({ status }) => status?.phase === "Pending");
+      return new Map(pending.map((pod) => [pod.metadata.name, podProblem(pod) ?? "Pending"]));
+    } catch (error) {
+      if (error instanceof HostError && error.code === "FORBIDDEN") {
+        return new Map();
+      }
+      throw error;
+    }
   }
 
   /**
