@@ -1460,6 +1460,33 @@ spec:
               human action: {{ $labels.reason }}. The condition Stalled in `kubectl describe raft
               {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}` says what to do.
             runbook_url: docs/reference/alerts.md#raftclusterstalled
+        - alert: RaftClaimDeleted
+          expr: max by (namespace, raftcluster, claim) (raft_operator_claim_deleted) == 1
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: A member's claim is being deleted
+            description: >-
+              The claim {{ $labels.claim }} of RaftCluster {{ $labels.namespace }}/{{
+              $labels.raftcluster }} is being deleted, and loses its data with its pod. Run `kubectl
+              raft snapshot save rescue.snapshot --cluster {{ $labels.raftcluster }} --namespace
+              {{ $labels.namespace }}` at once. Scale to at least three members. Then delete the
+              affected pods one at a time, each while all other members are ready.
+            runbook_url: docs/reference/alerts.md#raftclaimdeleted
+        - alert: RaftZonesUnbalanced
+          expr: max by (namespace, raftcluster) (raft_operator_cluster_condition{condition="ZonesBalanced", status="False"}) == 1
+          for: 30m
+          labels:
+            severity: warning
+          annotations:
+            summary: A cluster would not survive the loss of a zone
+            description: >-
+              One zone holds so many voters of RaftCluster {{ $labels.namespace }}/{{
+              $labels.raftcluster }} that its loss would stop all writes. The condition ZonesBalanced
+              in `kubectl describe raft {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}`
+              names the zone. Make room in another zone, and replace a member of the crowded one.
+            runbook_url: docs/reference/alerts.md#raftzonesunbalanced
         - alert: RaftClusterDegraded
           expr: |
             max by (namespace, raftcluster, reason) (raft_operator_cluster_condition{condition="Degraded", status="True"}) == 1

@@ -186,7 +186,7 @@ async function metricsPage() {
   register(MirrorMetrics, { registry: mirrorRegistry });
   const operatorRegistry = new Registry();
   register(RuntimeMetrics, { registry: operatorRegistry });
-  registerClusterMetrics({ registry: operatorRegistry, clusters: () => [] });
+  registerClusterMetrics({ registry: operatorRegistry, clusters: () => [], claims: () => [] });
   registerUserMetrics({ registry: operatorRegistry, users: () => [] });
   registerMirrorMetrics({ registry: operatorRegistry, mirrors: () => [] });
   const operator = await metricsList(operatorRegistry, { isListed: isOurs });

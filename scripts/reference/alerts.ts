@@ -67,6 +67,23 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "Check the condition `Available`, which says whether the cluster still has a quorum.",
       ],
     },
+    RaftClaimDeleted: {
+      when: "a member's PersistentVolumeClaim is `Terminating`",
+      meaning:
+        "Somebody has deleted the claim that the label `claim` names. Kubernetes keeps its data only for as long as its pod exists.",
+      steps: [
+        "Do not delete or drain any pod of the cluster yet.",
+        "[Save a snapshot, and have the member replaced](../operating/something-is-lost.md#rescue-a-deleted-claim).",
+      ],
+    },
+    RaftZonesUnbalanced: {
+      when: "the condition `ZonesBalanced` is False",
+      meaning: "The cluster works, but the loss of one zone would cost its quorum.",
+      steps: [
+        "Read the message of `ZonesBalanced`, which names the zone.",
+        "[Move a member to another zone](../operating/zones.md).",
+      ],
+    },
     RaftClusterDegraded: {
       when: "the condition `Degraded` is True with an unchanged reason, and the cluster is not `Stalled`",
       meaning:

@@ -119,7 +119,12 @@ const AuthNotEnforced: ReasonText = [
   "A cluster with a custom state machine serves every client although `spec.auth.mode` is `Require`. Either its image is too old to authenticate, or it was open before an upgrade and waits for your confirmation. The message names the addresses of recent anonymous clients.",
   "[Give the clients credentials, and confirm the switch](older-releases.md#a-cluster-that-was-open-in-spite-of-require).",
 ];
+const ClaimDeleted: ReasonText = [
+  "A member's PersistentVolumeClaim is being deleted, and loses its data with its pod. Rolling updates, suspending and scaling in wait if no majority of the voters would keep its data.",
+  "[Save a snapshot, and have the member replaced](../operating/something-is-lost.md#rescue-a-deleted-claim).",
+];
 const DEGRADED_AND_STALLED = {
+  ClaimDeleted,
   IdentityMismatch,
   VolumeLost,
   MemberDiverged,
@@ -130,8 +135,8 @@ const DEGRADED_AND_STALLED = {
   VolumesFull,
 };
 const JoinTimeout: ReasonText = [
-  "A new member was unreachable after `spec.membership.joinTimeoutSeconds` had passed since the operator began to add it. The operator undoes an addition, but keeps waiting for a member that replaces a lost one. A member that responds never times out, however long its snapshot transfer takes.",
-  "Correct the cause in the message, such as a pod that cannot be scheduled. The operator retries an addition after 10 minutes, and doubles that pause up to 6 hours. Any change of the spec makes it retry at once.",
+  "A new member was unreachable after `spec.membership.joinTimeoutSeconds` had passed since the operator began to add it. The operator undoes an addition, but keeps waiting for a member that replaces a lost one, or that the cluster needs [to reach three voters](../operating/scaling-and-drains.md#a-new-member-does-not-start). A member that responds never times out, however long its snapshot transfer takes.",
+  "Correct the cause in the message, such as a pod that cannot be scheduled. The operator retries an undone addition after 10 minutes, and doubles that pause up to 6 hours. Any change of the spec makes it retry at once.",
 ];
 const ReplacementRefused: ReasonText = [
   "A member is due to be replaced, but that would be unsafe, the spec forbids it, or an earlier replacement has not helped.",
@@ -167,6 +172,7 @@ export const CLUSTER_CONDITIONS: {
         ],
         MemberRestarting,
         MovingMember: "wait",
+        ClaimDeleted,
         ScaleBlocked: [
           "A change of the members cannot continue.",
           "Look up the reason of [`ScaleBlocked`](#scaleblocked).",
@@ -207,6 +213,10 @@ export const CLUSTER_CONDITIONS: {
           "[Remove the obstacle](../operating/damage.md#a-damaged-member-is-not-replaced) that the message names.",
         ],
         PodStuckTerminating,
+        QuorumLost: [
+          "The cluster has no quorum, and is unlikely to regain it by itself. Either too many voters cannot be scheduled, cannot start or are on Kubernetes nodes that are not ready, or the outage has lasted for ten minutes.",
+          "Remove the obstacles that the message names, and delete no volume. If the volumes are destroyed, [recover from a surviving member](../operating/something-is-lost.md#recover-from-a-lost-quorum).",
+        ],
         PodRefused: [
           "Kubernetes refuses to create a member's pod, usually because of a ResourceQuota, a LimitRange or an admission policy.",
           "Change the rule that the message quotes, or adjust `spec.resources` or `spec.podTemplate` to satisfy it.",
@@ -236,7 +246,7 @@ export const CLUSTER_CONDITIONS: {
       True: {
         AuthNotEnforced,
         MembersUnhealthy: [
-          "A voter is unreachable, is not ready or does not [keep up with the leader](../operating/scaling-and-drains.md#when-a-member-counts-as-healthy), and this is not an orderly restart. The message names the cause. The cluster is not `Stalled`, because members usually come back.",
+          "A voter is unreachable, is not ready or does not [keep up with the leader](../operating/scaling-and-drains.md#when-a-member-counts-as-healthy), and this is not an orderly restart. The message names the cause. The cluster is not `Stalled` while it has a quorum, because members usually come back.",
           "[Look at the member](../operating/troubleshooting.md#a-member-is-down-or-behind) that the message names.",
         ],
         ...DEGRADED_AND_STALLED,
@@ -262,6 +272,7 @@ export const CLUSTER_CONDITIONS: {
           "After the change, the healthy voters would not be a majority.",
           "[Bring back the members](../operating/troubleshooting.md#a-member-is-down-or-behind) that the message names.",
         ],
+        ClaimDeleted,
         RefusedByLeader: [
           "The leader has refused the change at least twice in a row.",
           "Read the leader's reason in the message. The operator keeps retrying.",

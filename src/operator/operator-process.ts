@@ -20,7 +20,7 @@ import { HealthServer } from "./kube-runtime/http.ts";
 import { INFORMER_DEFAULTS } from "./kube-runtime/informer.ts";
 import { KUBE_CLIENT_DEFAULTS, KubeClient } from "./kube-runtime/kube-client.ts";
 import type { KubeTransport } from "./kube-runtime/kube-transport.ts";
-import { RAFT_CLUSTERS } from "./kube-runtime/kube-kinds.ts";
+import { RAFT_CLUSTERS, VOLUME_CLAIMS } from "./kube-runtime/kube-kinds.ts";
 import { isLeaseHeld } from "./kube-runtime/lease-holder.ts";
 import { LEASE_DEFAULTS, LeaseElection } from "./kube-runtime/lease-election.ts";
 import { LEADER_WATCH_DEFAULTS, LeaderWatch } from "./reconcile/leader-watch.ts";
@@ -156,7 +156,11 @@ export class OperatorProcess {
     metrics.followOthers(() => this.#reconciler.leftToOthers);
     metrics.followClosedNamespaces(() => this.#loop.closedNamespaces);
     metrics.followReadiness(() => this.#notReadyCauses().length === 0);
-    registerClusterMetrics({ registry, clusters: () => this.#loop.objects });
+    registerClusterMetrics({
+      registry,
+      clusters: () => this.#loop.objects,
+      claims: () => this.#loop.objectsOf(VOLUME_CLAIMS),
+    });
     registerUserMetrics({ registry, users: () => this.#users.objects });
     registerMirrorMetrics({ registry, mirrors: () => this.#mirrors.objects });
     const userHost = new KubernetesUsers({ client, host, events: this.#events });

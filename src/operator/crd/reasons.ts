@@ -24,6 +24,7 @@ export const DEGRADED_REASONS = [
   "MemberCrashLooping",
   "VolumesFull",
   "MembersUnhealthy",
+  "ClaimDeleted",
   "AuthNotEnforced",
 ] as const;
 export type DegradedReason = (typeof DEGRADED_REASONS)[number];
@@ -42,6 +43,7 @@ export type LastingBlockReason = (typeof LASTING_BLOCK_REASONS)[number];
 export type ScaleBlockReason =
   | LastingBlockReason
   | "WouldLoseQuorum"
+  | "ClaimDeleted"
   | "MembersNotHealthy"
   | "MemberDiverged";
 
@@ -86,6 +88,7 @@ export interface ClusterReasons {
       | "VolumeLost"
       | "StepFailed"
       | "ScaleBlocked"
+      | "ClaimDeleted"
       | "MovingMember"
       | "MemberRestarting"
       | "MembersNotReady";
@@ -125,6 +128,7 @@ export interface ClusterReasons {
       | Exclude<DegradedReason, "AuthNotEnforced" | "MembersUnhealthy">
       | LastingBlockReason
       | "PodRefused"
+      | "QuorumLost"
       | "RestartWouldStrandPod"
       | "VolumesNotGrowing";
     False: "NotStalled" | "Deleting" | "Suspended";

@@ -6,6 +6,7 @@ import { conditionOf, isOfKind, type KubeObject } from "../kube-runtime/kube-obj
 import { isArchiveStopped } from "../crd/archive-suspension.ts";
 import { closedAs, isGapOfMirror } from "../crd/closed-cluster.ts";
 import type { StoredCluster } from "../kube-runtime/kube-types.ts";
+import { claimOrdinal } from "../crd/names.ts";
 
 const CLUSTER_LABELS = ["namespace", "raftcluster"] as const;
 /**
@@ -78,7 +79,8 @@ export function shownStatus({ status }: StoredCluster): Readonly<Record<string, 
     reason,
     lastTransitionTime,
   }));
-  return { status: { conditions, backup, archive, rotation } };
+  const members = status?.members?.map(({ ordinal }) => ({ ordinal }));
+  return { status: { conditions, members, backup, archive, rotation } };
 }
 
 /**
@@ -88,6 +90,7 @@ export function shownStatus({ status }: StoredCluster): Readonly<Record<string, 
 export function registerClusterMetrics(dependencies: {
   readonly registry: Registry;
   readonly clusters: () => readonly KubeObject[];
+  readonly claims: () => readonly KubeObject[];
 }): void {
   const clusters = (): readonly StoredCluster[] =>
     dependencies.clusters().filter((cluster) => isOfKind(cluster, RAFT_CLUSTERS));
@@ -111,12 +114,37 @@ export function registerClusterMetrics(dependencies: {
         ),
     },
   );
+  metrics.readGauge(
+    "raft_operator_claim_deleted",
+    "1 for each member's PersistentVolumeClaim that is being deleted, and loses its data with its pod",
+    {
+      labels: [...CLUSTER_LABELS, "claim"],
+      read: () =>
+        dependencies
+          .claims()
+          .filter(({ metadata }) => metadata.deletionTimestamp !== undefined)
+          .flatMap((claim) =>
+            clusters()
+              .filter((cluster) => needsClaim(cluster, claim))
+              .map((cluster) => [{ ...labelsOf(cluster), claim: claim.metadata.name }, 1] as const),
+          ),
+    },
+  );
   for (const { name, help, read } of GAUGES) {
     metrics.readGauge(name, help, {
       labels: CLUSTER_LABELS,
       read: () => clusters().map((cluster) => [labelsOf(cluster), read(cluster.status ?? {})]),
     });
   }
+}
+
+function needsClaim({ metadata, status }: StoredCluster, claim: KubeObject): boolean {
+  const ordinal = claimOrdinal(metadata.name, claim.metadata.name);
+  return (
+    metadata.deletionTimestamp === undefined &&
+    metadata.namespace === claim.metadata.namespace &&
+    (status?.members ?? []).some((member) => member.ordinal === ordinal)
+  );
 }
 
 function labelsOf({ metadata }: KubeObject): Record<(typeof CLUSTER_LABELS)[number], string> {

@@ -4,7 +4,11 @@ import type { PodObservation } from "../facts/host.ts";
 import { assignedPods, identify, leaderOf } from "./identity.ts";
 import type { AssignedPod, Identity } from "./identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import { machineFaultTolerance, silentMachineSentence } from "../facts/placement.ts";
+import {
+  isUnschedulable,
+  machineFaultTolerance,
+  silentMachineSentence,
+} from "../facts/placement.ts";
 import type { NodeIntegrity } from "../facts/node-integrity.ts";
 import { whyNotKeepingUp } from "../facts/shortfall.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
@@ -89,6 +93,7 @@ function membersOf(facts: {
   if (leader === null) {
     return recorded.map(({ notReadyReason: _outdated, ...member }) => {
       const reason =
+        whyUnscheduled(observation, member.ordinal) ??
         silentMachineSentence(observation, member.machine ?? null) ??
         nodeOf(member, own)?.notReadyReason ??
         "";
@@ -116,6 +121,7 @@ function membersOf(facts: {
       const lagEntries = lags ? roundedLag(leader.node.commitIndex - member.matchIndex) : null;
       const node = nodeOf(entry, own);
       const notReadyReason =
+        whyUnscheduled(observation, ordinal) ??
         (ready ? null : silentMachineSentence(observation, machine)) ??
         (node?.ready === false ? node.notReadyReason : whyNotKeepingUp(member));
       return {
@@ -127,6 +133,12 @@ function membersOf(facts: {
       };
     })
     .sort((left, right) => Number(left.nodeID) - Number(right.nodeID));
+}
+
+function whyUnscheduled({ pods }: ClusterObservation, ordinal: number): string | null {
+  return (
+    pods.find(({ pod }) => pod.ordinal === ordinal && isUnschedulable(pod))?.pod.problem ?? null
+  );
 }
 
 /**

@@ -1,10 +1,11 @@
 import type { AssignedNodeStatus } from "../facts/admin-client.ts";
 import type { AddMemberOperation, ReplaceMemberOperation } from "../crd/api-types.ts";
 import type { PodObservation } from "../facts/host.ts";
-import { actIn, waitIn } from "./decision.ts";
+import { actIn, blockedBy, waitIn } from "./decision.ts";
 import type { MembershipDecision } from "./decision.ts";
 import { normalEvent } from "./membership-view.ts";
 import type { MembershipView, ViewMember } from "./membership-view.ts";
+import { releaseDeletedClaim } from "./delete-volume.ts";
 
 type IncomingOperation = AddMemberOperation | ReplaceMemberOperation;
 
@@ -40,8 +41,9 @@ export function bringIn(view: MembershipView, incoming: Incoming): MembershipDec
   if (seen === null || node === null) {
     return waitIn("WaitingForPod", view.silenceAt(ordinal));
   }
-  if (view.volumeAt(ordinal)?.terminating === true) {
-    return waitIn("WaitingForPod", `the volume of ${seen.pod.name} is being deleted`);
+  const volume = view.volumeAt(ordinal);
+  if (volume?.terminating === true) {
+    return releaseDeletedClaim(view, volume, "WaitingForPod");
   }
   if (node.state === "Assigned" && String(node.nodeId) !== nodeID) {
     return incoming.withOtherIdentity(node);
@@ -194,4 +196,30 @@ export function removeLearner(
     },
     message,
   );
+}
+
+/**
+ * Whether the join timeout has passed and the new member is silent. A member that is in contact
+ * is never overdue, because a large snapshot may take any amount of time.
+ */
+export function isOverdue(view: MembershipView, operation: IncomingOperation): boolean {
+  const { nodeID, ordinal, startedAt } = operation;
+  const learner = view.memberOf(nodeID);
+  const isAlive = learner === null ? view.nodeAt(ordinal) !== null : view.isHeardFrom(learner);
+  return !isAlive && view.hasPassedSince(startedAt, view.spec.membership.joinTimeoutSeconds * 1000);
+}
+
+/** Reports an overdue member that the operator keeps waiting for, with its present obstacle. */
+export function blockedIfOverdue(
+  view: MembershipView,
+  operation: IncomingOperation,
+  decision: MembershipDecision,
+): MembershipDecision {
+  return decision.kind === "wait" && isOverdue(view, operation)
+    ? blockedBy(
+        "JoinTimeout",
+        `node ${operation.nodeID} has not joined: ${view.silenceAt(operation.ordinal)}`,
+        decision.phase,
+      )
+    : decision;
 }

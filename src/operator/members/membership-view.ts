@@ -27,6 +27,7 @@ import type { MembershipDecision } from "./decision.ts";
 import { extraOrdinal, lowestNeededOrdinal, ordinalsToRead, wantedOrdinals } from "./ordinals.ts";
 import type { NodeTarget } from "./intent.ts";
 import { type VolumeChange, volumeChangeOf } from "./volume-change.ts";
+import { hasIntactMajority } from "./deleted-claims.ts";
 
 export interface ViewMember extends MemberStatus {
   readonly node: NodeMember;
@@ -100,7 +101,7 @@ export class MembershipView {
   readonly #lowestNeededOrdinal: number;
   readonly #ordinalsToRead: readonly number[];
   readonly #clusterName: string;
-  readonly #pods: readonly ObservedPod[];
+  readonly #observation: ClusterObservation;
   readonly #assigned: readonly AssignedPod[];
   readonly #reservedNodeId: number;
   readonly #whereToAsk: string | null;
@@ -110,7 +111,7 @@ export class MembershipView {
     facts: ViewFacts,
     leader: AssignedPod & { readonly node: LeadingNodeStatus },
   ) {
-    const { cluster, pods, volumes } = facts.observation;
+    const { cluster, volumes } = facts.observation;
     const { status = {} } = cluster;
     this.nowMs = facts.nowMs;
     this.spec = cluster.spec;
@@ -142,7 +143,7 @@ export class MembershipView {
     this.#clusterName = cluster.metadata.name;
     this.#whereToAsk = facts.observation.workload?.whereToAsk ?? null;
     this.#whyPodIsMissing = facts.observation.workload?.whyPodIsMissing ?? null;
-    this.#pods = pods;
+    this.#observation = facts.observation;
     this.#assigned = assignedPods(facts.observation);
     this.#reservedNodeId = Number(status.nextNodeID ?? 1) - 1;
     this.members = facts.assessment.members.flatMap((member): readonly ViewMember[] => {
@@ -206,6 +207,16 @@ export class MembershipView {
     );
   }
 
+  /** Whether the cluster tolerates no failure for lack of voters, although its spec would. */
+  get lacksThirdVoter(): boolean {
+    return this.voters.length < 3 && this.spec.replicas >= 3;
+  }
+
+  /** Whether a majority of these voters runs on claims that are not being deleted. */
+  hasIntactMajority(voters: readonly ViewMember[]): boolean {
+    return hasIntactMajority(this.#observation, voters);
+  }
+
   get unhealthyVoters(): readonly ViewMember[] {
     return this.voters.filter((voter) => !voter.isHealthy);
   }
@@ -232,7 +243,7 @@ export class MembershipView {
   }
 
   podAt(ordinal: number): ObservedPod | null {
-    return this.#pods.find(({ pod }) => pod.ordinal === ordinal) ?? null;
+    return this.#observation.pods.find(({ pod }) => pod.ordinal === ordinal) ?? null;
   }
 
   get isSettled(): boolean {

@@ -3,6 +3,7 @@ import type { PodObservation } from "../facts/host.ts";
 import { countByMachine } from "../facts/placement.ts";
 import { isMemberless } from "./memberless.ts";
 import { majorityOf, type PlanFacts } from "./membership-view.ts";
+import { deletedClaims } from "./deleted-claims.ts";
 
 /** The next step of moving a member to another Kubernetes node. */
 export interface Move {
@@ -35,6 +36,7 @@ export function planMove(facts: PlanFacts): Move | null {
   const canSpareOne = quorum.voters - 1 >= majorityOf(quorum.voters);
   const isCalm =
     members.every(({ ready }) => ready) &&
+    deletedClaims(facts).length === 0 &&
     pods.every(({ pod }) => !pod.terminating || isMemberless(pod.ordinal, facts)) &&
     cluster.status?.operation === undefined;
   const isRecovered = cluster.status?.abandoned !== undefined;

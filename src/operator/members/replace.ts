@@ -2,7 +2,7 @@ import type { ReplaceMemberOperation } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { actIn, blockedBy, waitIn } from "./decision.ts";
 import type { MembershipDecision } from "./decision.ts";
-import { bringIn, promote, removeLearner } from "./learner.ts";
+import { blockedIfOverdue, bringIn, promote, removeLearner } from "./learner.ts";
 import { majorityOf, namesOf, normalEvent } from "./membership-view.ts";
 import type { MembershipView, ViewMember } from "./membership-view.ts";
 
@@ -85,13 +85,8 @@ export function continueReplacement(
   }
   const decision =
     newcomer === null ? bringInNewcomer(view, operation) : promote(view, newcomer, lost);
-  return decision.kind === "wait" && isOverdue(view, operation)
-    ? blockedBy(
-        "JoinTimeout",
-        `node ${operation.nodeID} has not joined: ${decision.message}`,
-        decision.phase,
-      )
-    : decision;
+  // An overdue replacement is not undone, because its ordinal belongs to a member in any case.
+  return blockedIfOverdue(view, operation, decision);
 }
 
 /**
@@ -162,19 +157,6 @@ function bringInNewcomer(
         "WaitingForPod",
       ),
   });
-}
-
-/**
- * Whether the member that replaces one with a lost volume still does not respond after
- * `joinTimeoutSeconds`. An overdue replacement is reported but not undone, because the pod ordinal
- * belongs to a member and the old volume is gone.
- */
-function isOverdue(view: MembershipView, operation: ReplaceMemberOperation): boolean {
-  const member = view.memberOf(operation.nodeID);
-  const isAlive =
-    member === null ? view.nodeAt(operation.ordinal) !== null : view.isHeardFrom(member);
-  const timeoutMs = view.spec.membership.joinTimeoutSeconds * 1000;
-  return !isAlive && view.hasPassedSince(operation.startedAt, timeoutMs);
 }
 
 /**

@@ -120,7 +120,8 @@ export function cancelRemoval(message: string): MembershipDecision {
 
 /**
  * Returns why the member must not be removed now, or null if it may be: its data has not diverged
- * from the majority's, and all remaining voters are healthy and undamaged.
+ * from the majority's, all remaining voters are healthy and undamaged, and a majority of them has
+ * intact claims.
  */
 function blockOf(view: MembershipView, victim: ViewMember): Blocked | null {
   if (view.hasDiverged(victim)) {
@@ -139,7 +140,7 @@ function blockOf(view: MembershipView, victim: ViewMember): Blocked | null {
   }
   const unhealthy = staying.filter((voter) => !voter.isHealthy);
   if (unhealthy.length === 0) {
-    return null;
+    return blockByClaims(view, victim, staying);
   }
   const healthy = staying.length - unhealthy.length;
   return healthy < majorityOf(staying.length)
@@ -150,6 +151,25 @@ function blockOf(view: MembershipView, victim: ViewMember): Blocked | null {
     : blockedBy(
         "MembersNotHealthy",
         `scaling from ${view.voters.length} to ${view.target} members; waiting until the remaining members are healthy: ${namesOf(unhealthy)}`,
+      );
+}
+
+function blockByClaims(
+  view: MembershipView,
+  victim: ViewMember,
+  staying: readonly ViewMember[],
+): Blocked | null {
+  const deleted = view.volumes
+    .filter(
+      ({ ordinal, terminating }) =>
+        terminating && staying.some((voter) => voter.ordinal === ordinal),
+    )
+    .map(({ name }) => name);
+  return deleted.length === 0 || view.hasIntactMajority(staying)
+    ? null
+    : blockedBy(
+        "ClaimDeleted",
+        `${victim.podName} is not removed, because no majority of the remaining voters would have intact claims (being deleted: ${deleted.join(", ")}): the condition Degraded says what to do`,
       );
 }
 

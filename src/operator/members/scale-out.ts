@@ -3,10 +3,10 @@ import type { AssignedNodeStatus } from "../facts/admin-client.ts";
 import type { AddMemberOperation } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { quantityValue } from "../crd/schema.ts";
-import { actIn, blockedBy, waitIn } from "./decision.ts";
+import { actIn, blockedBy } from "./decision.ts";
 import type { MembershipDecision } from "./decision.ts";
-import { waitingForVolume } from "./delete-volume.ts";
-import { bringIn, promote } from "./learner.ts";
+import { releaseDeletedClaim } from "./delete-volume.ts";
+import { blockedIfOverdue, bringIn, promote } from "./learner.ts";
 import { majorityOf, namesOf, normalEvent } from "./membership-view.ts";
 import type { MembershipView, ViewMember } from "./membership-view.ts";
 import { isDiskFailingAt } from "./replacement-cause.ts";
@@ -24,10 +24,16 @@ export function startAddition(view: MembershipView): MembershipDecision {
       `scaling from ${voters.length} to ${target} members; waiting until the present members are healthy: ${namesOf(unhealthyVoters)}`,
     );
   }
-  if (timeout?.generation === view.generation && view.nowMs < Date.parse(timeout.retryAt)) {
+  const ordinal = lowestFreeOrdinal(view);
+  // The pause after a timeout is pointless once the pod runs, and too risky without a third voter.
+  const mayPause = !view.lacksThirdVoter && view.nodeAt(ordinal) === null;
+  if (
+    mayPause &&
+    timeout?.generation === view.generation &&
+    view.nowMs < Date.parse(timeout.retryAt)
+  ) {
     return blockedBy("JoinTimeout", timeout.message);
   }
-  const ordinal = lowestFreeOrdinal(view);
   const name = view.podNameAt(ordinal);
   if (view.podAt(ordinal)?.pod.terminating === true) {
     return view.waitUntilGone(ordinal, {
@@ -37,7 +43,7 @@ export function startAddition(view: MembershipView): MembershipDecision {
   }
   const volume = view.volumeAt(ordinal);
   if (volume?.terminating === true) {
-    return waitIn(null, waitingForVolume(volume));
+    return releaseDeletedClaim(view, volume, null);
   }
   const nodeId = view.highestNodeId + 1;
   return reserve(view, {
@@ -65,8 +71,8 @@ export function resumeAddition(view: MembershipView, learner: ViewMember): Membe
 
 /**
  * Continues adding a member: its pod starts on an empty volume, gets its cluster id and node id,
- * becomes a learner, and then a voter. An addition that is not wanted any more, or takes too long,
- * is undone.
+ * becomes a learner, and then a voter. An addition that is not wanted any more is undone. So is
+ * one that takes too long, unless the cluster lacks its third voter.
  */
 export function continueAddition(
   view: MembershipView,
@@ -87,17 +93,19 @@ export function continueAddition(
     return undoAddition(view, operation);
   }
   if (member !== null) {
-    return promoteIfQuorumStays(view, member);
+    return blockedIfOverdue(view, operation, promoteIfQuorumStays(view, member));
   }
   const stale = staleVolumeOf(view, operation);
-  return stale === null
-    ? bringIn(view, {
-        operation,
-        withStore: (storeID) => ({ ...operation, storeID }),
-        renewed: (nodeID, storeID) => ({ ...operation, nodeID, storeID }),
-        withOtherIdentity: (node) => resolveOtherIdentity(view, operation, node),
-      })
-    : clearStaleVolume(view, operation, stale);
+  if (stale !== null) {
+    return clearStaleVolume(view, operation, stale);
+  }
+  const decision = bringIn(view, {
+    operation,
+    withStore: (storeID) => ({ ...operation, storeID }),
+    renewed: (nodeID, storeID) => ({ ...operation, nodeID, storeID }),
+    withOtherIdentity: (node) => resolveOtherIdentity(view, operation, node),
+  });
+  return blockedIfOverdue(view, operation, decision);
 }
 
 /** Stops adding the successor of a member with a failing disk, if its disk fails the same way. */

@@ -1,7 +1,7 @@
 import type { AddMemberOperation } from "../crd/api-types.ts";
 import { actIn, type MembershipDecision } from "./decision.ts";
 import { deleteVolume } from "./delete-volume.ts";
-import { removeLearner } from "./learner.ts";
+import { isOverdue, removeLearner } from "./learner.ts";
 import type { MembershipView } from "./membership-view.ts";
 import { lostMembers } from "./replace.ts";
 import { staleVolumeOf } from "./stale-volume.ts";
@@ -25,11 +25,11 @@ export function correctTimeoutRecord(
   operation: AddMemberOperation,
 ): MembershipDecision | null {
   const isRecorded = operation.abandonedBecause !== undefined;
-  const isOverdue = hasTimedOut(view, operation);
-  if (isUnwanted(view, operation) || isOverdue === isRecorded) {
+  const isGivenUp = hasTimedOut(view, operation);
+  if (isUnwanted(view, operation) || isGivenUp === isRecorded) {
     return null;
   }
-  return isOverdue ? recordTimeout(view, operation) : withdrawTimeout(view, operation);
+  return isGivenUp ? recordTimeout(view, operation) : withdrawTimeout(view, operation);
 }
 
 function recordTimeout(view: MembershipView, operation: AddMemberOperation): MembershipDecision {
@@ -156,16 +156,25 @@ function isRecordedTimeout(view: MembershipView, operation: AddMemberOperation):
 }
 
 /**
- * Whether the join timeout has passed and the new member is silent. A member that is in contact
- * never times out, because a large snapshot may take any amount of time.
+ * Whether an overdue member is given up. A cluster that lacks its third voter keeps waiting,
+ * so that a Pending pod shows an autoscaler what is missing, and joins as soon as it runs.
  */
 function hasTimedOut(view: MembershipView, operation: AddMemberOperation): boolean {
-  const { nodeID, ordinal, startedAt } = operation;
-  const learner = view.memberOf(nodeID);
-  const isAlive = learner === null ? view.nodeAt(ordinal) !== null : view.isHeardFrom(learner);
-  return (
-    !isAlive &&
-    staleVolumeOf(view, operation) === null &&
-    view.hasPassedSince(startedAt, view.spec.membership.joinTimeoutSeconds * 1000)
-  );
+  const keepsWaiting =
+    view.lacksThirdVoter &&
+    operation.abandonedBecause === undefined &&
+    !mayNewVolumeHelp(view, operation);
+  return isOverdue(view, operation) && staleVolumeOf(view, operation) === null && !keepsWaiting;
+}
+
+/**
+ * Whether undoing the addition deletes a claim that may be the obstacle. The member has either run
+ * on it and vanished, as with a dead Kubernetes node, or waits for the wrong StorageClass.
+ */
+function mayNewVolumeHelp(view: MembershipView, { ordinal, storeID }: AddMemberOperation): boolean {
+  const claim = view.volumeAt(ordinal)?.claim;
+  const { storageClassName = claim?.storageClassName } = view.spec.storage;
+  const hasOtherClass = claim?.isUnused === true && claim.storageClassName !== storageClassName;
+  const hasVanished = storeID !== undefined && view.nodeAt(ordinal) === null;
+  return (hasVanished || hasOtherClass) && view.voters.every((voter) => voter.ordinal < ordinal);
 }

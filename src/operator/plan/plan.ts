@@ -598,11 +598,11 @@ function withoutJoinTimeout(facts: Facts): Facts {
   return { ...facts, observation: { ...facts.observation, cluster: { ...cluster, status } } };
 }
 
-function joinTimeoutOf({ observation, nowMs }: Facts, why: string): JoinTimeoutStatus {
+function joinTimeoutOf({ observation, view, nowMs }: Facts, why: string): JoinTimeoutStatus {
   const { metadata, status } = observation.cluster;
   const before = status?.joinTimeout;
   const attempts = before?.generation === metadata.generation ? before.attempts + 1 : 1;
-  const pauseMs = exponentialMs(JOIN_RETRY, attempts - 1);
+  const pauseMs = view?.lacksThirdVoter === true ? 0 : exponentialMs(JOIN_RETRY, attempts - 1);
   const retryAt = rfc3339(nowMs + pauseMs);
   return {
     generation: metadata.generation,
@@ -688,7 +688,7 @@ function adopt(facts: Facts, clusterId: string): Step {
  * removed unless `decisions` sets it.
  */
 function decided(
-  { observation, context, nowMs, mayMove }: Facts,
+  { observation, context, nowMs, mayMove, isSuspensionPostponed }: Facts,
   decisions: Pick<
     RaftClusterStatus,
     | "clusterID"
@@ -709,7 +709,10 @@ function decided(
   const { cluster } = observation;
   const { operation: _over, ...before } = cluster.status ?? {};
   const recorded = { ...cluster, status: { ...before, ...decisions } };
-  const verdicts = judge({ ...observation, cluster: recorded }, { nowMs, mayMove });
+  const verdicts = judge(
+    { ...observation, cluster: recorded },
+    { nowMs, mayMove, isSuspensionPostponed },
+  );
   const status = statusOf(factsOf(verdicts, context), null);
   return { status, events: [...events, ...statusEvents(cluster, status)] };
 }

@@ -10,6 +10,7 @@ import { knowsMembers, majorityOf, type PlanFacts } from "../members/membership-
 import { transferFrom } from "../members/scale-in.ts";
 import { hasLongHadNoLeader, isRollStalled } from "./stalled-roll.ts";
 import type { Step } from "./step.ts";
+import { indispensablePods } from "../members/deleted-claims.ts";
 
 /**
  * The roles that a pod can have in a rolling update, ordered by how much the cluster loses when the
@@ -45,6 +46,7 @@ interface Voters {
  *   in progress. The leader is last, after it has handed leadership over.
  * - A single voter is restarted too: whoever changes the spec accepts the short outage.
  * - A pod that can vote is left alone if its successor could not be scheduled.
+ * - A pod whose claim is being deleted is left alone unless a majority has intact claims.
  *
  * Only a ready voter is evicted instead of deleted, and only where the quorum can spare one.
  * Disruption budgets refuse the eviction of unready pods while others are unready too, and the new
@@ -76,9 +78,12 @@ export function planRoll(facts: PlanFacts): Step | null {
     }
     return leader?.pod.uid === uid ? "leading" : ready ? "voting" : "sick";
   };
+  const indispensable = indispensablePods(facts);
   const [next] = observation.pods
     .map(({ pod, report }) => ({ pod, ownReason: restartReasonOf(report) }))
     .filter(({ pod, ownReason }) => !pod.terminating && (isOutdated(pod) || ownReason !== ""))
+    // A node that restarts inside its pod keeps the claim.
+    .filter(({ pod }) => !(isOutdated(pod) && indispensable.includes(pod.name)))
     .map((due) => ({ ...due, standing: standingOf(due.pod) }))
     .filter(({ pod, standing }) => standing === "idle" || pod.whyStrandedByRestart === undefined)
     .sort((left, right) => STANDINGS.indexOf(left.standing) - STANDINGS.indexOf(right.standing));

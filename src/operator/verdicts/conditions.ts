@@ -23,6 +23,7 @@ import { type ConditionFacts, conditionOf, no, unknown, yes, type VerdictOf } fr
 import { otherClassVerdict, volumeChangeVerdict } from "./volume-change.ts";
 import { volumeGrowth } from "./volume-growth.ts";
 import { formatLimitedVerdict } from "./format-limited.ts";
+import { withOutage } from "./lasting-outage.ts";
 
 /**
  * What each status condition would say at this moment, before short-lived states are filtered out.
@@ -69,7 +70,7 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
     Paused: spec.paused
       ? yes("PausedBySpec", "spec.paused is true: only the status is updated")
       : no("NotPaused", "spec.paused is false"),
-    Stalled: stalledVerdict({ facts, scaleBlocked }),
+    Stalled: stalledVerdict({ facts, available, scaleBlocked }),
     Closed: closedVerdict(observation),
     DataIntact: dataIntactVerdict(facts),
     Encrypted: status?.tls === undefined ? null : encryptedVerdict(observation),
@@ -105,10 +106,11 @@ export function reportConditions(
   };
   const ready = lasting("Ready");
   const isReadyAgain = ready.status === "True" && conditionOf(cluster, "Ready")?.status !== "True";
-  const stalled = lasting("Stalled", isReadyAgain);
+  const available = lasting("Available", isReadyAgain);
+  const stalled = withOutage(lasting("Stalled", isReadyAgain), available);
   const reported: readonly (readonly [ConditionType, Verdict | null])[] = [
     ["Ready", ready],
-    ["Available", lasting("Available", isReadyAgain)],
+    ["Available", available],
     ["Initialized", verdicts.Initialized],
     ["Progressing", progressingVerdict({ facts, verdicts, ready, stalled })],
     ["Degraded", lasting("Degraded", isReadyAgain)],

@@ -12,6 +12,7 @@ import {
 import { whyOpen } from "./member-auth.ts";
 import { isRestarting } from "./restarting.ts";
 import { nameWithSilence } from "./silence.ts";
+import { deletedClaimsSentence } from "./deleted-claims.ts";
 
 interface Finding {
   readonly message: string;
@@ -60,6 +61,10 @@ const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Findin
   MemberCrashLooping: findCrashLoops,
   VolumesFull: findFullVolumes,
   MembersUnhealthy: findUnhealthy,
+  ClaimDeleted: (facts) => {
+    const message = deletedClaimsSentence(facts);
+    return message === null ? null : { message, needsPerson: true };
+  },
   // The cluster is not Stalled, because deployment tools would roll back the upgrade that helps.
   AuthNotEnforced: ({ observation }) => {
     const message = whyOpen(observation);
@@ -171,6 +176,7 @@ function nameWithReason(facts: ConditionFacts, name: string): string {
   return reasons.length === 0 ? name : `${name} (${reasons.join("; ")})`;
 }
 
-function isToBeReplaced({ cluster }: ClusterObservation, pod: PodObservation): boolean {
+/** Whether a rolling update is going to replace this pod. */
+export function isToBeReplaced({ cluster }: ClusterObservation, pod: PodObservation): boolean {
   return !cluster.spec.paused && !pod.upToDate && pod.outdatedBy === "spec";
 }

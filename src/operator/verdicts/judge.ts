@@ -5,6 +5,7 @@ import { type PlanFacts, planFacts } from "../members/membership-view.ts";
 import { decideMembership } from "../members/membership.ts";
 import { type Move, planMove } from "../members/move.ts";
 import { type ConditionVerdicts, judgeConditions } from "./conditions.ts";
+import { withSuspensionPostponed } from "../members/deleted-claims.ts";
 
 interface Circumstances {
   readonly nowMs: number;
@@ -13,6 +14,8 @@ interface Circumstances {
    * an action of the operator or the eviction of a pod.
    */
   readonly mayMove: boolean;
+  /** True if the observation comes from verdicts that have already postponed a suspension. */
+  readonly isSuspensionPostponed?: boolean;
 }
 
 /**
@@ -21,6 +24,8 @@ interface Circumstances {
  */
 export interface Verdicts extends PlanFacts, Circumstances {
   readonly membership: MembershipDecision;
+  /** True if deleted claims hold up a suspension. `observation` then has a spec without it. */
+  readonly isSuspensionPostponed: boolean;
   /** The next step of moving a member to another Kubernetes node, or null if there is none. */
   readonly move: Move | null;
   /**
@@ -37,14 +42,18 @@ export interface Verdicts extends PlanFacts, Circumstances {
  */
 export function judge(
   observation: ClusterObservation,
-  { nowMs, mayMove }: Circumstances,
+  { nowMs, mayMove, isSuspensionPostponed = false }: Circumstances,
 ): Verdicts {
   const members = planFacts(observation, nowMs);
+  const running = withSuspensionPostponed(members);
+  if (running !== null) {
+    return judge(running, { nowMs, mayMove, isSuspensionPostponed: true });
+  }
   // A restore in place relies on knowing all pods of the old cluster, so none is added or removed.
   const isFrozen = activeRestore(observation.cluster) !== null;
   const membership: MembershipDecision = isFrozen ? { kind: "idle" } : decideMembership(members);
   const isIdle = !isFrozen && !observation.cluster.spec.paused && membership.kind === "idle";
   const move = isIdle && mayMove ? planMove(members) : null;
-  const facts = { ...members, mayMove, membership, move };
+  const facts = { ...members, mayMove, isSuspensionPostponed, membership, move };
   return { ...facts, conditions: judgeConditions({ ...facts, failure: null }) };
 }

@@ -7,6 +7,7 @@ import { isRestarting } from "./restarting.ts";
 import { deletionSentence, overduePods } from "./silence.ts";
 import type { Verdict } from "./transients.ts";
 import { type ConditionFacts, no, unknown, yes, type VerdictOf } from "./verdict.ts";
+import { lastingOutageSentence } from "./lasting-outage.ts";
 
 export function scaleBlockedVerdict({
   observation,
@@ -43,9 +44,11 @@ export function degradedVerdict(facts: ConditionFacts): VerdictOf<"Degraded"> {
         )
       : no("Deleting", deletionSentence(facts));
   }
-  const [worst] = findProblems(facts);
+  const [worst, ...others] = findProblems(facts);
   if (worst !== undefined) {
-    return yes(worst.reason, worst.message);
+    // A deleted claim is named beside any other problem, whose usual remedy is to delete a pod.
+    const shown = [worst, ...others.filter(({ reason }) => reason === "ClaimDeleted")];
+    return yes(worst.reason, shown.map(({ message }) => message).join("; "));
   }
   // A new pod counts as restarting for a while, even if a lasting fault has hit it since.
   const restarting = unhealthy
@@ -65,9 +68,11 @@ export function degradedVerdict(facts: ConditionFacts): VerdictOf<"Degraded"> {
  */
 export function stalledVerdict({
   facts,
+  available,
   scaleBlocked,
 }: {
   readonly facts: ConditionFacts;
+  readonly available: Verdict;
   readonly scaleBlocked: Verdict;
 }): VerdictOf<"Stalled"> {
   if (facts.observation.cluster.metadata.deletionTimestamp !== undefined) {
@@ -77,6 +82,7 @@ export function stalledVerdict({
   if (
     problem !== undefined &&
     problem.reason !== "MembersUnhealthy" &&
+    problem.reason !== "ClaimDeleted" &&
     problem.reason !== "AuthNotEnforced"
   ) {
     return yes(problem.reason, problem.message);
@@ -91,6 +97,10 @@ export function stalledVerdict({
   if (whyPodIsMissing !== null) {
     return yes("PodRefused", whyPodIsMissing);
   }
+  const outage = lastingOutageSentence(facts, available);
+  if (outage !== null) {
+    return yes("QuorumLost", outage);
+  }
   const growth = volumeGrowth(facts.observation);
   if (growth?.needsPerson === true) {
     return yes("VolumesNotGrowing", growth.message);
@@ -100,8 +110,12 @@ export function stalledVerdict({
     return yes("RestartWouldStrandPod", stranding);
   }
   const lasting = LASTING_BLOCK_REASONS.find((reason) => reason === scaleBlocked.reason);
-  return scaleBlocked.status === "True" && lasting !== undefined
-    ? yes(lasting, scaleBlocked.message)
+  if (scaleBlocked.status === "True" && lasting !== undefined) {
+    return yes(lasting, scaleBlocked.message);
+  }
+  // A deleted claim comes last, because the other problems stand in the way of its rescue.
+  return problem?.reason === "ClaimDeleted"
+    ? yes(problem.reason, problem.message)
     : no("NotStalled", "nothing needs human action");
 }
 

@@ -40,6 +40,7 @@ export function readyVerdict(input: ReadyFacts): VerdictOf<"Ready"> {
     whyNotServing(input) ??
     whyNotAsSpecified(input) ??
     whyMembersAreNotReady(facts) ??
+    whyNotSuspended(facts) ??
     yes("MembersReady", `${voters} of ${replicas} members are ready`)
   );
 }
@@ -123,6 +124,15 @@ function whyNextRestart({ observation, move }: ConditionFacts): VerdictOf<"Ready
         return reason === "" ? [] : [`${pod.name} (${reason})`];
       });
   return due.length === 0 ? null : no("MemberRestarting", `to be restarted: ${due.join(", ")}`);
+}
+
+function whyNotSuspended(facts: ConditionFacts): VerdictOf<"Ready"> | null {
+  return facts.isSuspensionPostponed
+    ? no(
+        "ClaimDeleted",
+        "all members are ready, but the suspension waits for the rescue of deleted claims, which the condition Degraded describes",
+      )
+    : null;
 }
 
 function whyMembersAreNotReady(facts: ConditionFacts): VerdictOf<"Ready"> | null {

@@ -15,6 +15,8 @@ export interface ConditionFacts {
   /** The next step of moving a member to another Kubernetes node, or null if there is none. */
   readonly move: Move | null;
   readonly nowMs: number;
+  /** True if the spec asks for a suspension that has to wait because of deleted claims. */
+  readonly isSuspensionPostponed: boolean;
   /** The operator's refused action that the status conditions should report, if any. */
   readonly failure: StepFailure | null;
 }

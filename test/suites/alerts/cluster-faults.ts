@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { createCa, issueLeaf } from "../../../src/operator/cluster-certificates/issue.ts";
 import { certificateNames } from "../../../src/operator/cluster-certificates/names.ts";
-import { podName } from "../../../src/operator/crd/names.ts";
+import { claimName, podName } from "../../../src/operator/crd/names.ts";
 import { ROTATE } from "../../../src/operator/crd/rotation.ts";
 import { textAt } from "../../../src/utils/json.ts";
 import { poll } from "../../support/poll.ts";
@@ -42,10 +42,21 @@ export function faultsOfClusters(operator: WatchedOperator): readonly Fault[] {
         server.change("raftclusters", name, { spec: { replicas: 3 } });
         server.remove("pods", podName(name, 2));
         await scene.expectAlerts(name, {
-          ours: ["RaftClusterDegraded", "RaftClusterUnavailable"],
+          ours: ["RaftClusterStalled", "RaftClusterUnavailable"],
         });
         machine.full.delete(name);
         await scene.expectAlerts(name);
+      },
+    },
+    {
+      name: "somebody deletes a member's claim",
+      run: async (scene) => {
+        const name = "unclaimed";
+        await using _cluster = await operator.createCluster(name, {});
+        const metadata = { finalizers: ["kubernetes.io/pvc-protection"] };
+        server.change("persistentvolumeclaims", claimName(name, 0), { metadata });
+        server.remove("persistentvolumeclaims", claimName(name, 0));
+        await scene.expectAlerts(name, { ours: ["RaftClaimDeleted", "RaftClusterStalled"] });
       },
     },
     {

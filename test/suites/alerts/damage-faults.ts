@@ -11,10 +11,12 @@ import { closing, type Fault } from "./member-faults.ts";
  * A scrub is overdue only after hours, and a difference needs members with tampered databases. The
  * dashboard's queries show that real members report the metrics of these two alerts. The
  * metrics of the alerts about custom state machines are checked in `observed-machine.test.ts` and
- * `application-week.test.ts`. An early compaction needs five minutes of history.
+ * `application-week.test.ts`. An early compaction needs five minutes of history. The played
+ * Kubernetes has no zones.
  */
 export const ONLY_IN_RULE_TESTS: readonly string[] = [
   "RaftScrubOverdue",
+  "RaftZonesUnbalanced",
   "RaftMembersDiffer",
   "RaftWritesDiffer",
   "RaftTimersFailed",

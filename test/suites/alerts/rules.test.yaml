@@ -228,3 +228,27 @@ tests:
         eval_time: 1m
         exp_samples:
           - { labels: '{raftcluster="lost"}', value: 1 }
+  - interval: 1m
+    input_series:
+      - series: raft_operator_claim_deleted{raftcluster="demo", claim="data-demo-1", pod="a"}
+        values: 1+0x30
+      - series: raft_operator_claim_deleted{raftcluster="demo", claim="data-demo-1", pod="b"}
+        values: 1+0x30
+      - series: raft_operator_cluster_condition{raftcluster="crowded", condition="ZonesBalanced", status="False", reason="MajorityInOneZone"}
+        values: 1+0x30
+      - series: raft_operator_cluster_condition{raftcluster="demo", condition="ZonesBalanced", status="True", reason="NoZoneHasMajority"}
+        values: 1+0x30
+    promql_expr_test:
+      - &risks
+        expr: count by (raftcluster, claim) (ALERTS{alertname=~"RaftClaimDeleted|RaftZonesUnbalanced", alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - <<: *risks
+        eval_time: 2m
+        exp_samples:
+          - &claim { labels: '{raftcluster="demo", claim="data-demo-1"}', value: 1 }
+      - <<: *risks
+        eval_time: 30m
+        exp_samples:
+          - *claim
+          - { labels: '{raftcluster="crowded"}', value: 1 }

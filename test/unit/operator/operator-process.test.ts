@@ -13,6 +13,7 @@ import { FakeStatefulSets } from "../../support/fake-stateful-sets.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/eventually.ts";
 import { raftCluster } from "./kube-runtime/api-harness.ts";
+import { selectorLabels } from "../../../src/operator/crd/names.ts";
 
 interface Operator extends AsyncDisposable {
   stop(): Promise<void>;
@@ -203,6 +204,45 @@ describe("operator process", () => {
 
       await operator.stop();
     }
+    await server.stop();
+  });
+
+  it("names the deleted claims of members in a metric", async () => {
+    const server = new FakeApiServer();
+    await server.start();
+    const port = await freePort();
+    const members = [0, 1].map((ordinal) => ({
+      nodeID: String(ordinal + 1),
+      podName: `demo-${ordinal}`,
+      ordinal,
+      address: "a",
+      role: "Voter",
+      ready: false,
+      storeID: `store-${ordinal}`,
+    }));
+    server.create("raftclusters", raftCluster("demo"));
+    server.change("raftclusters", "demo", { status: { members } }, "status");
+    for (const name of ["data-demo-0", "data-demo-1", "data-demo-2"]) {
+      const finalizers = ["kubernetes.io/pvc-protection"];
+      server.create("persistentvolumeclaims", {
+        metadata: { name, labels: selectorLabels("demo"), finalizers },
+      });
+    }
+    const operator = startOperator(server, {
+      lease: null,
+      listenHttp: { host: "127.0.0.1", port },
+    });
+
+    server.remove("persistentvolumeclaims", "data-demo-2");
+    server.remove("persistentvolumeclaims", "data-demo-1");
+
+    await eventually(async () => {
+      const text = await pageText(`http://127.0.0.1:${port}/metrics`);
+      expect(text.match(/^raft_operator_claim_deleted.*/gm)).toEqual([
+        'raft_operator_claim_deleted{namespace="default",raftcluster="demo",claim="data-demo-1"} 1',
+      ]);
+    });
+    await operator.stop();
     await server.stop();
   });
 

@@ -3,7 +3,7 @@ import { viewOfResource } from "../status/cluster-view.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { KubernetesClusters } from "../clusters/kubernetes-clusters.ts";
 import { KubernetesKeys } from "./kubernetes-keys.ts";
-import { withAnswers } from "../status/kubernetes-members.ts";
+import { withAnswers, withPendingPods } from "../status/kubernetes-members.ts";
 import type { Change, LiveSource } from "./live-state.ts";
 import { conditionsOf, reportsOf } from "./operator-report.ts";
 import { PodReader } from "../status/pod-answers.ts";
@@ -36,9 +36,10 @@ export async function kubernetesSource(context: CommandContext): Promise<LiveSou
         pods.ask(resource, signal),
         clusters.events(resource.metadata.uid, signal),
       ]);
+      const asked = withAnswers(viewOfResource(resource, Date.now()), answers);
       const refused = [...answers.values()].find(({ kind }) => kind === "forbidden");
       return {
-        view: withAnswers(viewOfResource(resource, Date.now()), answers),
+        view: await withPendingPods(asked, clusters, signal),
         conditions: conditionsOf(resource),
         // If there are no Kubernetes events, the latest ones are derived from the RaftCluster's
         // status conditions.

@@ -64,13 +64,18 @@ export function findings(
 
 /** Returns a line for each condition that warns of a risk although all members are healthy. */
 export function warningsOf(resource: RaftCluster | null): readonly string[] {
-  return (resource?.status?.conditions ?? [])
+  const conditions = resource?.status?.conditions ?? [];
+  const deletedClaims = conditions.find(
+    ({ type, reason }) => reason === "ClaimDeleted" && ["Degraded", "Stalled"].includes(type),
+  );
+  return conditions
     .filter(
       ({ type, status, reason }) =>
         (["ZonesBalanced", "StorageLimited", "SpecSupported"].includes(type) ||
           reason === "AuthNotEnforced") &&
         status === "False",
     )
+    .concat(deletedClaims ?? [])
     .map(({ message }) => `warning: ${message}`);
 }
 

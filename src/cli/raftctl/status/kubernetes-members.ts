@@ -5,6 +5,8 @@ import { damageSummary, integrityOfGauges } from "./integrity-view.ts";
 import { machineOfGauges } from "./machine-view.ts";
 import { type AskedMember, type MemberReport, membersOf } from "./member-view.ts";
 import { type Gauges, NOSPACE_ALARM, volumeUseOf } from "./node-gauges.ts";
+import { isUnschedulable } from "../../../operator/facts/placement.ts";
+import type { KubernetesClusters } from "../clusters/kubernetes-clusters.ts";
 
 /** What a pod has answered to the requests for its metrics and its readiness. */
 export type PodAnswer =
@@ -37,6 +39,26 @@ export function withAnswers(
   return { ...view, members: membersOf(asked) };
 }
 
+/**
+ * Says why the Pending pods have not started. The API server's errors for requests to such pods
+ * read like problems of the network or of permissions.
+ */
+export async function withPendingPods(
+  view: ClusterView,
+  clusters: Pick<KubernetesClusters, "pendingPods">,
+  signal: AbortSignal,
+): Promise<ClusterView> {
+  if (view.members.every(({ ready }) => ready)) {
+    return view;
+  }
+  const pending = await clusters.pendingPods(view.name, signal);
+  const members = view.members.map((member) => {
+    const problem = pending.get(member.pod);
+    return problem === undefined ? member : { ...member, ready: false, problem };
+  });
+  return { ...view, members };
+}
+
 function answerOf(answer: PodAnswer | undefined, listed: MemberView): AskedMember["answer"] {
   if (answer === undefined || answer.kind === "forbidden") {
     return { kind: "unasked" };
@@ -44,7 +66,11 @@ function answerOf(answer: PodAnswer | undefined, listed: MemberView): AskedMembe
   // A command that stops the member explains why it is silent or has no leader.
   const blame = commandsIn(listed.problem) === null ? {} : { problem: listed.problem };
   return answer.kind === "away"
-    ? { kind: "silent", problem: answer.problem, ...blame }
+    ? {
+        kind: "silent",
+        problem: isUnschedulable(listed) ? listed.problem : answer.problem,
+        ...blame,
+      }
     : { kind: "reported", report: { ...reportOf(answer, listed), ...blame } };
 }
 

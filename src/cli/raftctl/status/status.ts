@@ -19,7 +19,7 @@ import { findings, warningsOf } from "./findings.ts";
 import { lastCheckLines } from "./last-checks.ts";
 import { machineFacts, machineProblems, machineView } from "./machine-view.ts";
 import { LiveScreen } from "../shell/live-screen.ts";
-import { withAnswers } from "./kubernetes-members.ts";
+import { withAnswers, withPendingPods } from "./kubernetes-members.ts";
 import { PodReader } from "./pod-answers.ts";
 import { MemberChanges } from "./member-changes.ts";
 import { drawMembers, fit } from "./member-table.ts";
@@ -198,8 +198,9 @@ async function kubernetesReader(
     // route may be at fault rather than the pods, so the status that the operator wrote to the
     // RaftCluster is shown instead (except with --watch).
     const isReached = [...answers.values()].some(({ kind }) => kind === "gauges");
-    const view =
+    const asked =
       isReached || command.flags.has("watch") ? withAnswers(recorded, answers) : recorded;
+    const view = await withPendingPods(asked, clusters, signal);
     const silent = (resource.status?.members ?? [])
       .filter(({ podName }) => answers.get(podName)?.kind === "away")
       .map(({ podName, machine }) =>

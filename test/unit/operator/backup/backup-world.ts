@@ -120,6 +120,7 @@ export class BackupWorld {
     const registry = new Registry();
     registerClusterMetrics({
       registry,
+      claims: () => [],
       clusters: () => items.map((one) => ({ ...one, ...shownStatus(one) })),
     });
     return await registry.metrics();

@@ -77,6 +77,11 @@ const CASES: Readonly<Record<DegradedReason, Case>> = {
     }),
     stalled: "False",
   },
+  ClaimDeleted: {
+    arrange: clusterOfThree((world) => world.deleteClaims([1])),
+    stalled: "True",
+    isReady: true,
+  },
   AuthNotEnforced: {
     arrange: clusterOfThree((world) => {
       world.amendStatus = (status) => ({ ...status, lastTerm: 1, revision: 0 });

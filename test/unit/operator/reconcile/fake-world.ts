@@ -202,6 +202,8 @@ export class FakeWorld implements Host, AdminApi {
   readonly removals: { readonly ordinal: number; readonly evict: boolean }[] = [];
   /** What the nodes were last told. */
   #historyBounds: StatusCallOptions["historyBounds"];
+  /** The uids of the volumes that are deleted as soon as their pods are gone. */
+  readonly #deletedClaims = new Set<string | undefined>();
   /** Pods that came to their end. */
   #terminated = 0;
   #uids = 0;
@@ -273,6 +275,13 @@ export class FakeWorld implements Host, AdminApi {
   /** The cluster that status names. */
   theRaft(): FakeRaft {
     return this.raft(this.current().status?.clusterID ?? "none");
+  }
+
+  /** Deletes claims whose pods exist, as `kubectl delete pvc --wait=false` does. */
+  deleteClaims(ordinals: readonly number[]): void {
+    for (const ordinal of ordinals) {
+      this.#deletedClaims.add(this.volumes.get(ordinal)?.uid);
+    }
   }
 
   /** Deletes pod and volume together, as a person does who loses a machine's disk. */
@@ -395,6 +404,9 @@ export class FakeWorld implements Host, AdminApi {
     for (const [ordinal, pod] of this.pods) {
       if (pod.terminating) {
         this.pods.delete(ordinal);
+        if (this.#deletedClaims.has(this.volumes.get(ordinal)?.uid)) {
+          this.#forgetVolume(ordinal);
+        }
         this.#terminated += 1;
         this.#startMissing();
       }
@@ -428,6 +440,7 @@ export class FakeWorld implements Host, AdminApi {
         ordinal,
         name: `data-demo-${ordinal}`,
         uid,
+        terminating: this.#deletedClaims.has(uid),
         ...this.volumeSizes.get(ordinal),
         problem: this.volumeProblems.get(ordinal) ?? null,
       })),

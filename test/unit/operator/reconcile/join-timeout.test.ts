@@ -10,6 +10,7 @@ import {
   settle,
   startCluster,
 } from "./scaling-world.ts";
+import { MISSING_CLASS, ReplacementWorld } from "./replacement-world.ts";
 
 describe("a volume kept from a removed member", () => {
   it("blocks its ordinal until a person deletes it", async () => {
@@ -308,5 +309,58 @@ describe("a new member that never comes", () => {
 
     expectReady(world, [0, 1, 2, 3]);
     expect([...world.theRaft().members.keys()]).toEqual([1, 2, 3, 5]);
+  });
+});
+
+describe("a missing voter after the join timeout", () => {
+  const LATER = { nowMs: (): number => 1_600_000 };
+
+  async function replaceWithPendingPod(
+    replicas: number,
+    ordinal: number,
+  ): Promise<ReplacementWorld> {
+    const world = await ReplacementWorld.start({ replicas });
+    world.created = (at) => void world.starting.add(at);
+    world.problems.set(ordinal, "Unschedulable: the zone is down");
+    world.request(ordinal + 1);
+    await settle(world);
+    return world;
+  }
+
+  it.each([
+    { replicas: 3, ordinal: 1 },
+    { replicas: 3, ordinal: 2 },
+    { replicas: 5, ordinal: 1 },
+  ])("keeps pod $ordinal of $replicas, and joins once it runs", async ({ replicas, ordinal }) => {
+    const world = await replaceWithPendingPod(replicas, ordinal);
+    const pending = world.pods.get(ordinal)?.uid;
+    await settle(world, LATER);
+    expect(world.condition("Stalled")).toBe("True/JoinTimeout");
+    expect(world.message("Stalled")).toContain("the zone is down");
+
+    world.starting.clear();
+    await settle(world, LATER);
+    expectReady(world, [0, 1, 2, 3, 4].slice(0, replicas));
+    expect(world.pods.get(ordinal)?.uid).toBe(pending);
+  });
+
+  it("gets a new volume at once if it has vanished as a learner", async () => {
+    const world = await ReplacementWorld.start({ replicas: 2 });
+    world.theRaft().catchesUp = false;
+    await scale(world, 3);
+    world.starting.add(2);
+    world.theRaft().catchesUp = true;
+    await settle(world, LATER);
+    expect(world.voterIds).toEqual([1, 2, 4]);
+  });
+
+  it("gets a new claim at once if its own waits for another StorageClass", async () => {
+    const storage = { ...DELETE.storage, storageClassName: "fast" };
+    const world = await ReplacementWorld.start({ replicas: 2, storage });
+    world.admit = (claim) => ({ ...claim, storageClassName: MISSING_CLASS });
+    await scale(world, 3);
+    world.admit = (claim) => claim;
+    await settle(world, LATER);
+    expectReady(world, [0, 1, 2]);
   });
 });

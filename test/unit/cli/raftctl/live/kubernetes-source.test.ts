@@ -19,6 +19,7 @@ import { TestCa } from "../../../../support/test-certificates.ts";
 import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
 import { serve } from "../../../../support/fake-kv-server.ts";
 import { createTempFolder } from "../../../../support/temp-folder.ts";
+import { selectorLabels } from "../../../../../src/operator/crd/names.ts";
 
 const SIGNAL = new AbortController().signal;
 const RANGE = {
@@ -203,6 +204,30 @@ it.each([
   const { view } = await (await open()).read(SIGNAL);
 
   expect(view.members[2]?.problem).toMatch(problem);
+});
+
+it.each([
+  { mayListPods: true, problem: "Unschedulable: as the pod says" },
+  { mayListPods: false, problem: "Unschedulable: as recorded" },
+])("describes a Pending pod with $problem", async ({ mayListPods, problem }) => {
+  const { server, open } = await start({
+    ready: false,
+    notReadyReason: "Unschedulable: as recorded",
+  });
+  const scheduled = { type: "PodScheduled", status: "False", message: "as the pod says" };
+  server.create("pods", {
+    metadata: { name: "demo-2", labels: selectorLabels("demo") },
+    status: { phase: "Pending", conditions: [scheduled] },
+  });
+  server.proxy = (pod) => (pod === "demo-2:2381" ? null : { status: 200, body: metrics({}) });
+  server.fail(({ path }) => !mayListPods && path.endsWith("/pods"), {
+    kind: "status",
+    status: 403,
+  });
+
+  const { view } = await (await open()).read(SIGNAL);
+
+  expect(view.members[2]?.problem).toBe(problem);
 });
 
 it("adds what the pods say to the operator's status", async () => {
