@@ -411,7 +411,7 @@ export interface SpecFields {
   readonly membership: {
     /** A new member gets its vote once it lacks at most this number of log entries. */
     readonly promotionMaxLagEntries: number;
-    /** If a new member is unreachable once this many seconds have passed since its addition began, the addition is undone. ScaleBlocked then has the reason JoinTimeout, and the addition is tried again later or when the spec changes. A member that responds never times out, however long its snapshot transfer takes. */
+    /** If a new member is unreachable once this many seconds have passed since its addition began, the addition is undone. ScaleBlocked then has the reason JoinTimeout, and the addition is tried again later or when the spec changes. A cluster that needs the member to reach three voters keeps waiting for it instead. A member that responds never times out, however long its snapshot transfer takes. */
     readonly joinTimeoutSeconds: number;
     /** When the operator replaces a failed member by itself, which deletes that member's volume. It needs at least three voters, of which all others are healthy and pass a scrub. It replaces none while the cluster is paused or `spec.storage.retentionPolicy.whenScaled` is Retain. A change restarts nothing. */
     readonly autoReplace?: {

@@ -701,7 +701,7 @@ spec:
                       maximum: 1000
                       default: 1000
                     joinTimeoutSeconds:
-                      description: If a new member is unreachable once this many seconds have passed since its addition began, the addition is undone. ScaleBlocked then has the reason JoinTimeout, and the addition is tried again later or when the spec changes. A member that responds never times out, however long its snapshot transfer takes.
+                      description: If a new member is unreachable once this many seconds have passed since its addition began, the addition is undone. ScaleBlocked then has the reason JoinTimeout, and the addition is tried again later or when the spec changes. A cluster that needs the member to reach three voters keeps waiting for it instead. A member that responds never times out, however long its snapshot transfer takes.
                       type: integer
                       format: int32
                       minimum: 60
@@ -1722,7 +1722,7 @@ spec:
                         description: Whether the member's pod serves clients, and the leader sees the member keep up.
                         type: boolean
                       notReadyReason:
-                        description: Why the member is not ready, according to the member itself or to the leader. It is brought up to date whenever the status is written for another reason.
+                        description: Why the member is not ready, according to the member itself, the leader or the scheduler. It is brought up to date whenever the status is written for another reason.
                         type: string
                       storeID:
                         description: The id of the data on the member's volume.
