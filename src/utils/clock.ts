@@ -1,3 +1,6 @@
+/** Node.js fires a timer with a longer delay at once. */
+export const TIMER_MS_MAX: number = 2 ** 31 - 1;
+
 /** The only source of time: monotonic milliseconds, and timers that never keep a process alive. */
 export interface Clock {
   /**
@@ -29,6 +32,12 @@ export class SystemClock implements Clock {
   }
 
   after(delayMs: number, callback: () => void): Disposable {
+    if (delayMs > TIMER_MS_MAX) {
+      let part = this.after(TIMER_MS_MAX, () => {
+        part = this.after(delayMs - TIMER_MS_MAX, callback);
+      });
+      return { [Symbol.dispose]: () => part[Symbol.dispose]() };
+    }
     const timer = setTimeout(callback, Math.max(0, delayMs));
     timer.unref();
     return { [Symbol.dispose]: () => clearTimeout(timer) };

@@ -1,8 +1,5 @@
-import type { Clock } from "./clock.ts";
+import { type Clock, TIMER_MS_MAX } from "./clock.ts";
 import { NumberMap } from "./number-map.ts";
-
-/** The longest delay of a Node.js timer: 24.8 days. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export interface DeadlineTimersOptions {
   /**

@@ -44,6 +44,8 @@ export interface RaftClusterOptions {
    * process.
    */
   readonly isDirect?: boolean;
+  /** The addresses of nodes that get no proxy, and whose `--listen-peer` is in `argsOf`. */
+  readonly peerAddresses?: ReadonlyMap<number, string>;
   /** A node that starts again listens for clients on the port that it had. */
   readonly keepsClientPorts?: boolean;
   /** Another build of `raft-node` for a node; the last one of `dist/` where left out. */
@@ -65,12 +67,13 @@ export class RaftCluster {
   /** A test may set up with steady timers, and change them for the nodes that it starts later. */
   elections: readonly string[];
   /** Where each one's peer port is found, through a proxy or not. */
-  readonly #peerAddresses = new Map<number, string>();
+  readonly #peerAddresses: Map<number, string>;
   readonly #clientAddresses = new Map<number, string>();
 
   private constructor(folder: string, options: RaftClusterOptions) {
     this.#folder = folder;
     this.#options = options;
+    this.#peerAddresses = new Map(options.peerAddresses);
     this.programs = new Map(options.programs);
     this.elections = options.elections ?? STEADY_TIMERS;
   }

@@ -24,10 +24,10 @@ export class TestCa {
     return new TestCa(await createCa({ commonName, nowMs: Date.now() }));
   }
 
-  /** Signed by a root that nobody has. */
-  static async createIntermediate(commonName: string): Promise<TestCa> {
+  /** Creates a CA that is signed by `parent`, or else by a root that nobody has. */
+  static async createIntermediate(commonName: string, parent?: TestCa): Promise<TestCa> {
     const nowMs = Date.now();
-    const root = await createCa({ commonName: "root", nowMs });
+    const root = (parent ?? (await TestCa.create("root"))).#pair;
     const { certificate, key } = await createCa({ commonName, nowMs });
     const own = new x509.X509Certificate(certificate);
     const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };

@@ -19,6 +19,7 @@ import {
 } from "../../support/value-store.ts";
 import { flipBit } from "./damage-probe.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
+import { systemError } from "../../support/system-errors.ts";
 
 const FIRST_FILE = "000001.values";
 const VALUE = Buffer.alloc(VALUE_BYTES, "value");
@@ -89,11 +90,11 @@ it("a repair accepts only the right bytes, and a view that was open before can r
 it.each([
   ["ENOMEM", "ENOMEM"],
   ["EIO", "CORRUPTION"],
-])("a repair whose write fails with %s throws %s", async (code, thrownCode) => {
+] as const)("a repair whose write fails with %s throws %s", async (code, thrownCode) => {
   const damaged = await collectUntilReported();
   await using handle = await openFile(join(folder, FIRST_FILE));
   using write = vi.spyOn(Object.getPrototypeOf(handle) as FileHandle, "write");
-  write.mockRejectedValueOnce(Object.assign(new Error(code), { code }));
+  write.mockRejectedValueOnce(systemError(code, "write"));
 
   await expect(storage.checks.repair(damaged, VALUE)).rejects.toMatchObject({ code: thrownCode });
 

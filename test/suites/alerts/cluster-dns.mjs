@@ -8,7 +8,12 @@ const { lookup } = dns;
 const lookupLater = dns.promises.lookup;
 
 function notFound(name) {
-  return Object.assign(new Error(`getaddrinfo ENOTFOUND ${name}`), { code: "ENOTFOUND" });
+  return Object.assign(new Error(`getaddrinfo ENOTFOUND ${name}`), {
+    errno: -3008,
+    code: "ENOTFOUND",
+    syscall: "getaddrinfo",
+    hostname: name,
+  });
 }
 
 /** What a lookup finds. */

@@ -3,6 +3,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { afterEach, describe, expect, it } from "vitest";
 import { createLogger } from "../../../src/utils/logger.ts";
 import { eventually } from "../../support/eventually.ts";
+import { systemError } from "../../support/system-errors.ts";
 
 const STANDARD_ERROR = 2;
 const { writeSync } = fs;
@@ -10,7 +11,7 @@ const { writeSync } = fs;
 /** Replaces the file behind standard error until the test ends. */
 class LogFile {
   /** The code of the error that each write gets; null while writes succeed. */
-  failure: string | null = null;
+  failure: "ENOSPC" | "EAGAIN" | null = null;
   bytesPerWriteMax = Number.POSITIVE_INFINITY;
   readonly #parts: Uint8Array[] = [];
 
@@ -34,7 +35,7 @@ class LogFile {
     if (failure !== null) {
       // A pipe has room again after a moment, a disk does not.
       this.failure = failure === "EAGAIN" ? null : failure;
-      throw Object.assign(new Error(`${failure}: write`), { code: failure });
+      throw systemError(failure, "write");
     }
     const part = data.slice(0, this.bytesPerWriteMax);
     this.#parts.push(part);

@@ -12,6 +12,7 @@ import { TestCa } from "../../../support/test-certificates.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
 import { createTestFolder } from "../../../support/test-folder.ts";
 import { sized } from "../../../support/test-size.ts";
+import { failedLookup } from "../../../support/system-errors.ts";
 
 /** An upload is cut into parts of 16 MiB. */
 const PARTS = sized({ short: 2, full: 3 });
@@ -292,7 +293,7 @@ describe("a server that cannot be asked", () => {
   });
 
   it("has a name that DNS does not know", () => {
-    const error = Object.assign(new Error("getaddrinfo"), { code: "ENOTFOUND", hostname: "b.s3" });
+    const [error] = failedLookup("ENOTFOUND", "b.s3");
     const request = { bucket: "b", endpoint: "http://s3", location: "s3://b/a" };
 
     expect(asBackupError(error, request)).toMatchObject({

@@ -85,6 +85,12 @@ export class MemorySocket extends Duplex {
     );
   }
 
+  /** A real socket calls back for its unfinished writes before it closes. */
+  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    process.nextTick(() => this.unstick());
+    done(error);
+  }
+
   unstick(): void {
     this.isStuck = false;
     for (const done of this.#release.splice(0)) {

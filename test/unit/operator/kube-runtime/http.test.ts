@@ -5,6 +5,7 @@ import { HealthServer } from "../../../../src/operator/kube-runtime/http.ts";
 import { RuntimeMetrics } from "../../../../src/operator/kube-runtime/runtime-metrics.ts";
 import { ListenError } from "../../../../src/utils/listen.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { systemError } from "../../../support/system-errors.ts";
 
 async function start(
   causes: readonly string[],
@@ -77,13 +78,13 @@ describe("health server", () => {
     await server.close();
   });
 
-  it.each(["EAFNOSUPPORT", "EADDRNOTAVAIL"])(
+  it.each(["EAFNOSUPPORT", "EADDRNOTAVAIL"] as const)(
     "listens on IPv4 where a machine without IPv6 answers %s",
     async (code) => {
       const spy = vi.spyOn(Server.prototype, "listen").mockImplementationOnce(function (
         this: Server,
       ) {
-        process.nextTick(() => this.emit("error", Object.assign(new Error(code), { code })));
+        process.nextTick(() => this.emit("error", systemError(code, "listen")));
         return this;
       });
       onTestFinished(() => spy.mockRestore());
