@@ -1,8 +1,9 @@
 import { createHash, timingSafeEqual } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { ACCEPTED_SUFFIX, ACCEPTED_TOKENS_MAX, parseTokens } from "../utils/accepted-tokens.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
+import { mayExist } from "../utils/missing-file.ts";
 import { errorText } from "../utils/thrown.ts";
 import { fileVersion } from "../utils/file-version.ts";
 
@@ -48,7 +49,7 @@ function readToken(path: string): string {
 }
 
 function readAccepted(path: string): readonly string[] {
-  const tokens = existsSync(path) ? parseTokens(readText(path)) : [];
+  const tokens = mayExist(path) ? parseTokens(readText(path)) : [];
   const wrong = tokens.find((token) => !isToken(token));
   if (wrong !== undefined || tokens.length > ACCEPTED_TOKENS_MAX) {
     const found = wrong === undefined ? `${tokens.length} lines` : `${wrong.length} characters`;

@@ -12,11 +12,15 @@ import { pipeline } from "node:stream/promises";
 import { tokenId } from "../utils/accepted-tokens.ts";
 import { formatHostPort, type HostPort } from "../utils/host-port.ts";
 import { listen } from "../utils/listen.ts";
-import { errorText } from "../utils/thrown.ts";
+import { pause } from "../utils/pause.ts";
+import { errorCode, errorText } from "../utils/thrown.ts";
 import { type BackupDestination, joinPieces, onePiece } from "./backup-destination.ts";
 import { BackupError } from "./backup-error.ts";
 
 const SILENCE_MAX_MS = 5000;
+const RETRY_MS = 1000;
+/** An address that fails this often is given up, because its pod may be gone for good. */
+const ATTEMPTS_MAX = 3;
 const CONNECTIONS_MAX = 16;
 /**
  * The TLS settings for copying buffered backup files between two continuous backup processes, which
@@ -173,48 +177,83 @@ interface Takeover {
   readonly peers: HostPort;
   readonly folder: { readonly destination: BackupDestination; readonly key: string };
   readonly note: (sentence: string) => void;
+  readonly signal: AbortSignal;
 }
 
-/** Copies the files that the archivers at `peers` have not uploaded yet. @throws BackupError */
+/**
+ * Copies the files that the archivers at `peers` have not uploaded yet. It waits while DNS is down,
+ * and returns early if the signal aborts.
+ *
+ * @throws BackupError
+ */
 export async function copyOffers(buffer: SharedBuffer, takeover: Takeover): Promise<void> {
-  const { folder, note } = takeover;
-  if ((await findOffers(buffer, takeover)).length > 0) {
-    // An older pod of the continuous backup is still running, and Kubernetes stops it once this new
-    // pod is ready. Test the access to the S3 bucket first, so that a new pod without access fails
-    // here and the old pod keeps working.
+  const { folder, note, signal } = takeover;
+  for (const host of await findHosts(takeover)) {
+    const address = { host, port: takeover.peers.port };
+    const first = await findOffer(buffer, address, takeover);
+    if (first === "none" || signal.aborted) {
+      continue;
+    }
+    // An older pod of the continuous backup may still be running, and Kubernetes stops it once this
+    // new pod is ready. Test the access to the S3 bucket first, so that a new pod without access
+    // fails here and the old pod keeps working.
     await folder.destination.list(`${folder.key}access-check/`);
-    for (const offer of await findOffers(buffer, takeover)) {
+    const offer = first === "unknown" ? first : await findOffer(buffer, address, takeover);
+    if (typeof offer === "object") {
       const count = await copyOffer(buffer, offer);
-      note(
-        `took over ${count} buffered files from the archiver at ${formatHostPort(offer.address)}`,
-      );
+      note(`took over ${count} buffered files from the archiver at ${formatHostPort(address)}`);
     }
   }
 }
 
-/**
- * Asks each IP address of the peers for backup files that an earlier archiver pod has not uploaded
- * yet. Failures are only reported, because an address may belong to this pod itself, to an older
- * release, or to a pod that is gone.
- */
-async function findOffers(
-  buffer: SharedBuffer,
-  { peers: { host, port }, note }: Takeover,
-): Promise<readonly Offer[]> {
-  const found = await lookup(host, { all: true }).catch((error: unknown) => {
-    note(`no earlier archiver was found: ${errorText(error)}`);
-    return [];
-  });
-  const offers: Offer[] = [];
-  for (const { address } of found) {
+/** Returns the IP addresses of all archivers. Only ENOTFOUND means that there are none. */
+async function findHosts({ peers, note, signal }: Takeover): Promise<readonly string[]> {
+  let noted: string | null = null;
+  while (!signal.aborted) {
     try {
-      offers.push(await askForOffer(buffer, { host: address, port }));
+      return (await lookup(peers.host, { all: true })).map(({ address }) => address);
+    } catch (error) {
+      const problem = errorText(error);
+      if (errorCode(error) === "ENOTFOUND") {
+        note(`no earlier archiver was found: ${problem}`);
+        break;
+      }
+      if (problem !== noted) {
+        note(`waiting for DNS to say whether an earlier archiver runs: ${problem}`);
+      }
+      noted = problem;
+      await pause(RETRY_MS, signal);
+    }
+  }
+  return [];
+}
+
+/**
+ * Asks one address for files that an earlier archiver has not uploaded yet. Only a refusal means
+ * "none": this pod itself and older releases refuse the connection, and an archiver of another
+ * folder refuses the TLS handshake. A timeout or a broken connection means "unknown".
+ */
+async function findOffer(
+  buffer: SharedBuffer,
+  address: HostPort,
+  { note, signal }: Takeover,
+): Promise<Offer | "none" | "unknown"> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await askForOffer(buffer, address);
     } catch (error) {
       if (!(error instanceof BackupError)) {
         throw error;
       }
-      note(`skipping an address that may be this pod's own, because ${error.message}`);
+      if (/^(ECONNREFUSED|EPROTO|ERR_SSL_.*)$/.test(String(errorCode(error.cause)))) {
+        note(`skipping an address that may be this pod's own, because ${error.message}`);
+        return "none";
+      }
+      if (attempt === ATTEMPTS_MAX || signal.aborted) {
+        note(`skipping an address whose pod may be gone, because ${error.message}`);
+        return "unknown";
+      }
+      await pause(RETRY_MS, signal);
     }
   }
-  return offers;
 }

@@ -14,6 +14,7 @@ import {
 import { dirname, join } from "node:path";
 import { syncFolder } from "../utils/durable-file.ts";
 import { describeExhaustion } from "../utils/exhaustion.ts";
+import { isUnusablePath } from "../utils/missing-file.ts";
 import { errorCode, errorText, isDiskFull } from "../utils/thrown.ts";
 import { BackupError } from "./backup-error.ts";
 import type { BackupDestination } from "./backup-destination.ts";
@@ -78,6 +79,8 @@ export class FolderDestination implements BackupDestination {
       const [found] = await Promise.allSettled([stat(this.locationOf(key))]);
       if (found.status === "fulfilled") {
         times.set(key, found.value.mtimeMs);
+      } else if (!isUnusablePath(found.reason)) {
+        throw asBackupError(found.reason, this.locationOf(key));
       }
     }
     return times;
@@ -139,7 +142,11 @@ export class FolderDestination implements BackupDestination {
     const [readable] = await Promise.allSettled([
       access(this.locationOf(key), constants.R_OK | constants.X_OK),
     ]);
-    return readable.status === "fulfilled" || key.split("/").includes(CHANGES);
+    return (
+      readable.status === "fulfilled" ||
+      !isUnusablePath(readable.reason) ||
+      key.split("/").includes(CHANGES)
+    );
   }
 
   async delete(key: string): Promise<void> {

@@ -4,7 +4,7 @@ import { writeFile } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
 import { Agent, get } from "node:https";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
@@ -29,6 +29,7 @@ async function start() {
   const address = await freeAddress();
   const contextOf = (tokenFile: string, own: string, notes: string[] = []) => ({
     clock,
+    signal: new AbortController().signal,
     terminal: { note: (text: string) => void notes.push(text) },
     environment: {
       RAFT_ARCHIVE_PEERS: address,
@@ -92,6 +93,23 @@ it("refuses to start without access to the bucket only while the old archiver ru
 
   offered[Symbol.dispose]();
   await expect(takeOver()).resolves.toBeUndefined();
+});
+
+it("asks the old archiver again after a broken connection", async () => {
+  const { oldDisk, disk, takeOver } = await start();
+  vi.spyOn(oldDisk, "list").mockRejectedValueOnce(new BackupError("UNAVAILABLE", "not now"));
+
+  await takeOver();
+
+  expect(await disk.list("")).toEqual(FILES);
+});
+
+it("checks the bucket if it stays unknown whether an old archiver runs", async () => {
+  const { oldDisk, destination, takeOver } = await start();
+  oldDisk.list = () => Promise.reject(new BackupError("UNAVAILABLE", "not now"));
+  destination.list = () => Promise.reject(new BackupError("REFUSED", "access is denied"));
+
+  await expect(takeOver()).rejects.toThrow("access is denied");
 });
 
 it("accepts both admin tokens during a rotation, and afterwards only the new one", async () => {

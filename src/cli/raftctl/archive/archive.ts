@@ -88,6 +88,9 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
       terminal.note(sentence),
     );
     using _offered = await takeOverBuffers(context, { disk, folder });
+    if (context.signal.aborted) {
+      return EXIT_CODE.ok;
+    }
     buffer = await FileBuffer.open(disk, bytesMax);
     const registry = new Registry();
     registerLogMetrics(registry);

@@ -10,7 +10,7 @@ import { readTokenFile } from "../connect/client-target.ts";
 import { usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 
-type Context = Pick<CommandContext, "environment" | "clock"> & {
+type Context = Pick<CommandContext, "environment" | "signal" | "clock"> & {
   readonly terminal: Pick<CommandContext["terminal"], "note">;
 };
 
@@ -35,7 +35,12 @@ export async function takeOverBuffers(
   }
   const { destination, key } = folder;
   const buffer = { disk, folder: destination.locationOf(key), secrets: () => token.tokens() };
-  await copyOffers(buffer, { peers, folder, note: (sentence) => context.terminal.note(sentence) });
+  await copyOffers(buffer, {
+    peers,
+    folder,
+    signal: context.signal,
+    note: (sentence) => context.terminal.note(sentence),
+  });
   try {
     return await offerBuffer(buffer, own);
   } catch (error) {
