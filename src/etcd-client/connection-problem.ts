@@ -101,8 +101,9 @@ function whyNot(
     case "ECONNREFUSED":
       return other("connection refused");
     case "ENOTFOUND":
-    case "EAI_AGAIN":
       return other(`unknown host ${host}`);
+    case "EAI_AGAIN":
+      return other(`unknown host ${host}, because DNS is unavailable`);
     case "ECONNRESET":
     case "EPIPE":
       return WHY_CLOSED[phase];

@@ -85,6 +85,8 @@ export function openChannel(
      * then has a new IP address under the same name.
      */
     readonly isShared: boolean;
+    /** Selects a resolver that was registered with grpc-js, in place of its own. */
+    readonly scheme?: string;
     readonly answerBytesMax?: number;
     /**
      * Makes this a channel for bulk data, whose silence `traffic` judges. Each of its streams that
@@ -106,7 +108,8 @@ export function openChannel(
   // not allow IP addresses.
   const serverName = [host, ...(security?.hosts ?? [])].find((one) => isIP(one) === 0);
   const own = credentialsOf(security, host);
-  return new Client(address, traffic?.observe(own) ?? own, {
+  const target = options.scheme === undefined ? address : `${options.scheme}:${address}`;
+  return new Client(target, traffic?.observe(own) ?? own, {
     ...(security === null ? {} : { "grpc.ssl_target_name_override": serverName ?? "localhost" }),
     "grpc.use_local_subchannel_pool": isShared ? 0 : 1,
     "grpc.enable_http_proxy": 0,

@@ -1,5 +1,5 @@
 import type { Buffer } from "node:buffer";
-import { connect, type Socket } from "node:net";
+import { connect } from "node:net";
 import { TRANSPORT } from "../gen/methods.ts";
 import { decodeStatusMessage, messagePrefix } from "../grpc/grpc-wire.ts";
 import {
@@ -12,11 +12,10 @@ import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { connectSecurely, type OutgoingSecurity } from "../tls/secure-socket.ts";
 import { totalBytes } from "../utils/bytes.ts";
 import { type HostPort, parseHostPort } from "../utils/host-port.ts";
-import { SystemClock } from "../utils/clock.ts";
-import { toError } from "../utils/thrown.ts";
+import { errorText, toError } from "../utils/thrown.ts";
 import { GrpcAnswerReader } from "./grpc-answer-reader.ts";
 import type { PeerCall, PeerCallListener, PeerDialer, PeerTarget } from "./peer-dialer.ts";
-import { PeerNames } from "./peer-names.ts";
+import { PEER_NAMES, type PeerNames } from "./peer-names.ts";
 import { TransportError } from "./transport-error.ts";
 
 /**
@@ -64,7 +63,7 @@ export class Http2Dialer implements PeerDialer {
     this.#authorization = dependencies.authorization;
     this.#accepts = dependencies.accepts;
     this.#security = dependencies.security ?? ((): OutgoingSecurity => ({ kind: "plaintext" }));
-    this.#names = dependencies.names ?? new PeerNames({ clock: new SystemClock() });
+    this.#names = dependencies.names ?? PEER_NAMES;
   }
 
   open(target: PeerTarget, listener: PeerCallListener): PeerCall {
@@ -144,9 +143,9 @@ interface CallOptions extends PeerTarget {
 
 class Http2PeerCall implements PeerCall, ClientStreamListener {
   readonly isOutdated: () => boolean;
+  remoteHost: string | null = null;
   readonly #address: string;
   readonly #listener: PeerCallListener;
-  readonly #socket: Socket;
   readonly #stream: ClientStream;
   readonly #answers = new GrpcAnswerReader({ answerBytesMax: ANSWER_BYTES_MAX });
   /**
@@ -176,15 +175,19 @@ class Http2PeerCall implements PeerCall, ClientStreamListener {
       ...options.endpoint,
       lookup: dependencies.names.lookupFor({
         lastHost: options.lastHost ?? null,
+        failedHosts: options.failedHosts,
         isWanted: () => !isClosed(),
       }),
     };
     const { security } = options;
     const socket = security.kind === "tls" ? connectSecurely(target, security) : connect(target);
     isClosed = () => socket.destroyed;
-    // Each address is tried with a new handle, which does not inherit this setting.
-    socket.once("connect", () => socket.setNoDelay(true));
-    this.#socket = socket;
+    socket.once("connect", () => {
+      // Each address is tried with a new handle, which does not inherit this setting.
+      socket.setNoDelay(true);
+      // A socket that has closed no longer knows its address.
+      this.remoteHost = socket.remoteAddress ?? null;
+    });
     this.#stream = new ClientStream(
       {
         fields: [
@@ -199,10 +202,6 @@ class Http2PeerCall implements PeerCall, ClientStreamListener {
       },
       { socket, slabs: dependencies.slabs, listener: this },
     );
-  }
-
-  get remoteHost(): string | null {
-    return this.#socket.remoteAddress ?? null;
   }
 
   write(pieces: readonly Uint8Array[], written: () => void): void {
@@ -251,7 +250,8 @@ class Http2PeerCall implements PeerCall, ClientStreamListener {
   #outcome(): TransportError | null {
     const headers = this.#statusHeaders;
     if (headers === null) {
-      const reason = this.#failure?.message ?? "the connection was closed";
+      const reason =
+        this.#failure === null ? "the connection was closed" : errorText(this.#failure);
       return new TransportError(
         `the call to ${this.#address} ended: ${reason}`,
         { code: "CALL_FAILED", grpcCode: RPC_CODE.UNAVAILABLE, reason, epoch: null },

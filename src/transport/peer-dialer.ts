@@ -42,6 +42,11 @@ export interface PeerTarget {
    * that the peer was reached.
    */
   readonly lastHost?: string | null;
+  /**
+   * The IP addresses that accepted a connection but not the call, with the latest failure last. The
+   * name's other addresses are tried first.
+   */
+  readonly failedHosts?: readonly string[];
 }
 
 /**

@@ -38,6 +38,8 @@ const TIMED_FRAMES = 1024;
  * election timeout, because a rotation may accept both credentials for only a second or two.
  */
 const RENEWAL_CHECK_MS = 500;
+/** The most IP addresses of one peer whose failures are remembered. */
+const FAILED_HOSTS_MAX = 16;
 /** The gRPC status code with which a peer refuses a handshake that it will never accept. */
 const GRPC_FAILED_PRECONDITION = 9;
 const GRPC_UNIMPLEMENTED = 12;
@@ -162,6 +164,11 @@ export class PeerLink {
   #reportTimer: Disposable | null = null;
   /** The address at which the last connection attempt failed. */
   #failedAddress: string | null = null;
+  /**
+   * Node.js tries a name's next address only if it cannot connect, but a peer's former address may
+   * belong to another server by now. These IP addresses have failed after the connection was made.
+   */
+  #failedHosts: readonly string[] = [];
   /** True if the last connection attempt failed because the peer is in another cluster. */
   #isElsewhere = false;
   /**
@@ -325,7 +332,7 @@ export class PeerLink {
     const address = this.#nextAddress();
     const lastHost = this.#lastHost;
     const call = dialer.open(
-      { address, method: "Messages", lastHost },
+      { address, method: "Messages", lastHost, failedHosts: this.#failedHosts },
       {
         answered: (bytes) => {
           if (this.#isCurrent(call)) {
@@ -412,6 +419,7 @@ export class PeerLink {
       }
     } else if (state.name === "opening") {
       this.#failedAddress = state.address;
+      this.#noteFailedHost(state.call.remoteHost);
     }
     this.#logFailure(error);
     this.#isElsewhere = error?.detail.code === "CALL_FAILED" && isElsewhere(error.detail.reason);
@@ -431,6 +439,13 @@ export class PeerLink {
     const dropped = this.#queue.clear();
     this.#drop(dropped.count);
     this.#giveBack(dropped.proposals);
+  }
+
+  #noteFailedHost(host: string | null): void {
+    if (host !== null) {
+      const others = this.#failedHosts.filter((one) => one !== host);
+      this.#failedHosts = [...others, host].slice(-FAILED_HOSTS_MAX);
+    }
   }
 
   #logFailure(error: TransportError | null): void {

@@ -1,76 +1,77 @@
-import { type LookupAddress, lookup as lookUpName } from "node:dns";
 import type { LookupFunction } from "node:net";
-import type { Clock } from "../utils/clock.ts";
+import { type Clock, SystemClock } from "../utils/clock.ts";
+import { type FoundAddresses, type NameResolver, SYSTEM_RESOLVER } from "./system-resolver.ts";
 
-/** How long a connection waits for DNS before it falls back to the peer's last known IP address. */
+/**
+ * After this time, DNS counts as slow. A connection then falls back to the peer's last known IP
+ * address, and a name that still waits for a thread is probed.
+ */
 const PATIENCE_MS = 250;
 /**
- * If DNS responds after a connection attempt has stopped waiting for it, the result is kept this
- * long for the next attempt. This is longer than the pause between two attempts. An older result
- * may point to an address that the peer's pod no longer has.
+ * If a connection attempt has stopped waiting for DNS, its place in the queue and a late result are
+ * kept this long for the next attempt. This is longer than the pause between two attempts. An older
+ * result may point to an address that the peer's pod no longer has.
  */
-const LATE_MAX_MS = 10_000;
+const KEPT_MS = 10_000;
 
-export type FoundAddresses = readonly LookupAddress[];
-
-/**
- * Asks the system for the addresses of a name, which may take a minute while DNS is down. With an
- * error, Node.js passes no addresses at all, although its declarations promise an array.
- */
-export type NameLookup = (
-  name: string,
-  found: (error: NodeJS.ErrnoException | null, addresses?: FoundAddresses) => void,
-) => void;
-
-interface PendingLookup {
+interface Waiter {
+  /** Returns false once the connection is given up. */
   readonly isWanted: () => boolean;
   readonly done: (error: NodeJS.ErrnoException | null, addresses: FoundAddresses) => void;
 }
 
+interface PendingName {
+  /** A name is `responsive` if it still waits for a thread, and its probe has succeeded. */
+  state: "queued" | "responsive" | "running";
+  waiters: readonly Waiter[];
+  askedAtMs: number;
+}
+
+interface ConnectionAttempt extends Pick<Waiter, "isWanted"> {
+  /** The IP address at which the peer was found before. It is used while the name fails. */
+  readonly lastHost: string | null;
+  /** The IP addresses that are tried last, in this order. */
+  readonly failedHosts?: readonly string[] | undefined;
+}
+
 export interface PeerNamesDependencies {
   readonly clock: Pick<Clock, "now" | "after">;
-  /** Resolves a host name. The default is the system's resolver. */
-  readonly lookup?: NameLookup;
+  readonly resolver: NameResolver;
 }
 
 /**
- * Resolves the host names of peers, one name at a time. The system's resolver blocks a thread for
- * as long as DNS does not respond. Node.js has only four such threads, which the database needs
- * too, so a few unanswered lookups would stop every write of this node.
+ * Resolves the host names of peers, so that names for which DNS is silent do not delay the others.
+ * A lookup blocks a thread until DNS responds, and by default only two can run at once. So each
+ * name has at most one lookup, and one thread is reserved for names whose probe has succeeded.
  */
 export class PeerNames {
-  readonly #clock: Pick<Clock, "now" | "after">;
-  readonly #lookup: NameLookup;
-  /** The pending lookups by host name, in the order in which the names will be resolved. */
-  readonly #waiting = new Map<string, PendingLookup[]>();
-  /**
-   * DNS results that arrived after their connection had stopped waiting. The next connection to
-   * that name uses them.
-   */
+  readonly #clock: PeerNamesDependencies["clock"];
+  readonly #resolver: NameResolver;
+  /** The names in the order in which they were first asked for. */
+  readonly #pending = new Map<string, PendingName>();
+  /** The latest results that no connection attempt has used yet. */
   readonly #late = new Map<string, { readonly addresses: FoundAddresses; readonly atMs: number }>();
-  #isBusy = false;
+  readonly #freeThreads: { common: number; reserved: number };
 
-  constructor(dependencies: PeerNamesDependencies) {
-    this.#clock = dependencies.clock;
-    this.#lookup = dependencies.lookup ?? ((name, found) => lookUpName(name, { all: true }, found));
+  constructor({ clock, resolver }: PeerNamesDependencies) {
+    this.#clock = clock;
+    this.#resolver = resolver;
+    this.#freeThreads = { common: Math.max(1, resolver.lookupsMax - 1), reserved: 1 };
   }
 
-  /**
-   * Returns the DNS lookup function for one connection. `lastHost` is the IP address at which the
-   * peer was found before, which is used while the name does not resolve. `isWanted` returns false
-   * once the connection is given up.
-   */
-  lookupFor(options: {
-    readonly lastHost: string | null;
-    readonly isWanted: () => boolean;
-  }): LookupFunction {
+  /** Returns the lookup function for one attempt to open a stream to a peer. */
+  lookupFor(attempt: ConnectionAttempt): LookupFunction {
+    const { failedHosts = [] } = attempt;
     return (name, { all }, callback) => {
-      this.#find(name, options, (error, addresses) => {
+      this.#findOrFallBack(name, attempt, (error, found) => {
+        const addresses = found.toSorted(
+          (one, other) => failedHosts.indexOf(one.address) - failedHosts.indexOf(other.address),
+        );
         const [first] = addresses;
         if (error !== null || first === undefined) {
           callback(error ?? new Error(`${name} has no address`), []);
         } else if (all === true) {
-          callback(null, [...addresses]);
+          callback(null, addresses);
         } else {
           callback(null, first.address, first.family);
         }
@@ -78,20 +79,29 @@ export class PeerNames {
     };
   }
 
-  #find(
-    name: string,
-    options: { readonly lastHost: string | null; readonly isWanted: () => boolean },
-    done: PendingLookup["done"],
-  ): void {
+  /** Looks up a name, or joins the lookup that is pending for it. */
+  find(name: string, waiter: Waiter): void {
+    const known = this.#pending.get(name);
+    const pending = known ?? { state: "queued", waiters: [], askedAtMs: 0 };
+    pending.waiters = [...pending.waiters.filter(({ isWanted }) => isWanted()), waiter];
+    pending.askedAtMs = this.#clock.now();
+    if (known === undefined) {
+      this.#pending.set(name, pending);
+      this.#startLookups();
+      this.#probeWhileQueued(name, pending);
+    }
+  }
+
+  #findOrFallBack(name: string, attempt: ConnectionAttempt, done: Waiter["done"]): void {
     const late = this.#late.get(name);
     this.#late.delete(name);
-    if (late !== undefined && this.#clock.now() - late.atMs < LATE_MAX_MS) {
+    if (late !== undefined && this.#clock.now() - late.atMs < KEPT_MS) {
       setImmediate(() => done(null, late.addresses));
       return;
     }
-    const { lastHost } = options;
+    const { lastHost } = attempt;
     let isDone = false;
-    const finish: PendingLookup["done"] = (error, addresses) => {
+    const finish: Waiter["done"] = (error, addresses) => {
       isDone = true;
       patience?.[Symbol.dispose]();
       done(error, addresses);
@@ -100,40 +110,66 @@ export class PeerNames {
       lastHost === null ? [] : [{ address: lastHost, family: lastHost.includes(":") ? 6 : 4 }];
     const patience =
       lastHost === null ? null : this.#clock.after(PATIENCE_MS, () => finish(null, last));
-    const waiter: PendingLookup = {
-      isWanted: () => !isDone && options.isWanted(),
-      done: (error, addresses) =>
-        error === null || lastHost === null ? finish(error, addresses) : finish(null, last),
-    };
-    const others = (this.#waiting.get(name) ?? []).filter(({ isWanted }) => isWanted());
-    this.#waiting.set(name, [...others, waiter]);
-    this.#lookUpNext();
+    this.find(name, {
+      isWanted: () => !isDone && attempt.isWanted(),
+      done: (error, addresses) => {
+        this.#late.delete(name);
+        return error === null || lastHost === null ? finish(error, addresses) : finish(null, last);
+      },
+    });
   }
 
-  #lookUpNext(): void {
-    if (this.#isBusy) {
-      return;
-    }
-    for (const [name, waiters] of this.#waiting) {
-      if (waiters.some(({ isWanted }) => isWanted())) {
-        this.#isBusy = true;
-        this.#lookup(name, (error, addresses = []) => this.#found(name, error, addresses));
-        return;
+  #probeWhileQueued(name: string, pending: PendingName): void {
+    const isQueued = (): boolean =>
+      pending.state === "queued" && this.#pending.get(name) === pending;
+    const probe = async (): Promise<void> => {
+      if (isQueued() && (await this.#resolver.probe(name)) && isQueued()) {
+        pending.state = "responsive";
       }
-      this.#waiting.delete(name);
+      this.#startLookups();
+      this.#probeWhileQueued(name, pending);
+    };
+    if (isQueued()) {
+      this.#clock.after(PATIENCE_MS, () => void probe());
+    }
+  }
+
+  #startLookups(): void {
+    const free = this.#freeThreads;
+    for (const [name, pending] of this.#pending) {
+      if (pending.state === "running") {
+        continue;
+      }
+      const thread = pending.state === "responsive" && free.reserved > 0 ? "reserved" : "common";
+      const isRecent = this.#clock.now() - pending.askedAtMs < KEPT_MS;
+      if (!isRecent && !pending.waiters.some(({ isWanted }) => isWanted())) {
+        this.#pending.delete(name);
+      } else if (free[thread] > 0) {
+        free[thread] -= 1;
+        pending.state = "running";
+        this.#resolver.lookup(name, (error, addresses = []) => {
+          free[thread] += 1;
+          this.#found(name, error, addresses);
+        });
+      }
     }
   }
 
   #found(name: string, error: NodeJS.ErrnoException | null, addresses: FoundAddresses): void {
-    this.#isBusy = false;
-    const wanted = (this.#waiting.get(name) ?? []).filter(({ isWanted }) => isWanted());
-    this.#waiting.delete(name);
-    if (wanted.length === 0 && error === null) {
+    const waiters = this.#pending.get(name)?.waiters ?? [];
+    this.#pending.delete(name);
+    if (error === null) {
       this.#late.set(name, { addresses, atMs: this.#clock.now() });
     }
-    for (const { done } of wanted) {
+    for (const { done } of waiters.filter(({ isWanted }) => isWanted())) {
       done(error, addresses);
     }
-    this.#lookUpNext();
+    this.#startLookups();
   }
 }
+
+/** The threads belong to the process, so all of its members and their calls share one queue. */
+export const PEER_NAMES: PeerNames = new PeerNames({
+  clock: new SystemClock(),
+  resolver: SYSTEM_RESOLVER,
+});

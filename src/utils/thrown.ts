@@ -5,6 +5,10 @@ export function toError(thrown: unknown): Error {
 
 /** The message of whatever was thrown. */
 export function errorText(thrown: unknown): string {
+  // If all addresses of a name fail, Node.js reports an AggregateError without a message.
+  if (thrown instanceof AggregateError && thrown.message === "") {
+    return thrown.errors.map(errorText).join("; ");
+  }
   return thrown instanceof Error ? thrown.message : String(thrown);
 }
 

@@ -1,9 +1,9 @@
 import { VOLUMES } from "../../gen/methods.ts";
-import { memberSecurity } from "../../grpc/member-security.ts";
-import { callUnary, openChannel, tokenMetadata } from "../../grpc/unary-client.ts";
+import { callUnary, tokenMetadata } from "../../grpc/unary-client.ts";
 import type { MemberBook } from "../../storage/types.ts";
 import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
 import type { PeerIdentity } from "../../transport/types.ts";
+import { openMemberChannel } from "../member-channel.ts";
 
 const ANSWER_MS_MAX = 1000;
 const ENROL_MS_MAX = 6000;
@@ -95,11 +95,11 @@ async function withChannel<Answer>(
   address: string,
   { authorization, security, signal }: VolumeCall,
   ask: (
-    channel: ReturnType<typeof openChannel>,
+    channel: ReturnType<typeof openMemberChannel>,
     call: { readonly signal: AbortSignal; readonly metadata: ReturnType<typeof tokenMetadata> },
   ) => Promise<Answer>,
 ): Promise<Answer> {
-  const channel = openChannel(address, { isShared: false, security: memberSecurity(security) });
+  const channel = openMemberChannel(address, security);
   try {
     const metadata = tokenMetadata(authorization.replace(/^Bearer /, ""));
     return await ask(channel, { signal, metadata });

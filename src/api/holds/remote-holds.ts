@@ -1,8 +1,8 @@
 import { MEMBER_HOLDS } from "../../gen/methods.ts";
-import { memberSecurity } from "../../grpc/member-security.ts";
-import { callUnary, isCallError, openChannel, tokenMetadata } from "../../grpc/unary-client.ts";
+import { callUnary, isCallError, tokenMetadata } from "../../grpc/unary-client.ts";
 import type { SharedHold } from "../../model/history-holds.ts";
 import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
+import { openMemberChannel } from "../member-channel.ts";
 import { toHoldMessage, toSharedHold } from "./hold-messages.ts";
 
 /** The timeout is short, because a compaction may be waiting for the response. */
@@ -22,8 +22,7 @@ export async function exchangeHolds(
   },
 ): Promise<readonly SharedHold[] | null> {
   const { address, ...meant } = peer;
-  const security = memberSecurity(call.security);
-  const channel = openChannel(address, { isShared: false, security });
+  const channel = openMemberChannel(address, call.security);
   try {
     const response = await callUnary(channel, {
       method: MEMBER_HOLDS.Exchange,

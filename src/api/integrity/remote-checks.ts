@@ -1,16 +1,15 @@
 import { Buffer } from "node:buffer";
 import { MEMBER_CHECKS } from "../../gen/methods.ts";
-import { memberSecurity } from "../../grpc/member-security.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import {
   type ClientMethod,
   callUnary,
   isCallError,
-  openChannel,
   tokenMetadata,
 } from "../../grpc/unary-client.ts";
 import type { NodeId } from "../../raft/types.ts";
 import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
+import { openMemberChannel } from "../member-channel.ts";
 import { fromCopyMessage, toComparisonMessage, toWantedMessage } from "./integrity-messages.ts";
 import type { MemberChecks } from "./integrity-port.ts";
 
@@ -83,9 +82,7 @@ async function call<Request, Response>(
   request: Request,
   { signal, timeoutMs }: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ): Promise<Response> {
-  const channel = openChannel(member.address, {
-    isShared: false,
-    security: memberSecurity(member.security),
+  const channel = openMemberChannel(member.address, member.security, {
     answerBytesMax: ANSWER_BYTES_MAX,
     silenceMaxMs: SILENCE_MAX_MS,
   });

@@ -1,10 +1,10 @@
 import { MEMBER_CHECKS } from "../../gen/methods.ts";
 import type { raft } from "../../gen/proto.js";
-import { memberSecurity } from "../../grpc/member-security.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { callUnary, isCallError, openChannel, tokenMetadata } from "../../grpc/unary-client.ts";
+import { callUnary, isCallError, tokenMetadata } from "../../grpc/unary-client.ts";
 import type { LogIndex, NodeId } from "../../raft/types.ts";
 import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
+import { openMemberChannel } from "../member-channel.ts";
 import type { ExchangeAnswer, ExchangePeers, WriteDigest } from "./machine-port.ts";
 
 const CALL_MS = 5000;
@@ -22,7 +22,7 @@ interface Connection {
   readonly address: string;
   /** The certificate with which the channel was opened, or null for plaintext. */
   readonly credentials: object | null;
-  readonly channel: ReturnType<typeof openChannel>;
+  readonly channel: ReturnType<typeof openMemberChannel>;
 }
 
 /**
@@ -85,14 +85,17 @@ export class RemoteExchange implements ExchangePeers {
       throw new RpcError(RPC_CODE.UNAVAILABLE, `the address of node ${nodeId} is not known yet`);
     }
     const outgoing = this.#dependencies.security();
-    const security = memberSecurity(outgoing);
     const credentials = outgoing.kind === "tls" ? outgoing.credentials : null;
     const open = this.#connections.get(nodeId);
-    if (open?.address === address && open.credentials === credentials) {
+    if (
+      outgoing.kind !== "impossible" &&
+      open?.address === address &&
+      open.credentials === credentials
+    ) {
       return open;
     }
     this.forget(nodeId);
-    const channel = openChannel(address, { isShared: false, security });
+    const channel = openMemberChannel(address, outgoing);
     const connection = { address, credentials, channel };
     this.#connections.set(nodeId, connection);
     return connection;

@@ -1,10 +1,10 @@
 import { LEASES } from "../../gen/methods.ts";
-import { memberSecurity } from "../../grpc/member-security.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { callUnary, openChannel, tokenMetadata } from "../../grpc/unary-client.ts";
+import { callUnary, tokenMetadata } from "../../grpc/unary-client.ts";
 import type { NodeId } from "../../raft/types.ts";
 import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { openMemberChannel } from "../member-channel.ts";
 import { fromAnswer, toTimesRequest } from "./lease-questions.ts";
 import type { LeaseSource } from "./lease-times.ts";
 import type { LeaseQuestion, LeaseTime } from "./lessor.ts";
@@ -27,8 +27,10 @@ export class MemberLeases implements Disposable {
   readonly #options: { readonly clusterId: string };
   readonly #dependencies: MemberLeasesDependencies;
   readonly #closing = new AbortController();
-  #open: { readonly address: string; readonly channel: ReturnType<typeof openChannel> } | null =
-    null;
+  #open: {
+    readonly address: string;
+    readonly channel: ReturnType<typeof openMemberChannel>;
+  } | null = null;
 
   constructor(options: { readonly clusterId: string }, dependencies: MemberLeasesDependencies) {
     this.#options = options;
@@ -61,7 +63,7 @@ export class MemberLeases implements Disposable {
     }
     const open = (this.#open ??= {
       address,
-      channel: openChannel(address, { isShared: false, security: memberSecurity(security()) }),
+      channel: openMemberChannel(address, security()),
     });
     try {
       const { leftMs } = await callUnary(open.channel, {

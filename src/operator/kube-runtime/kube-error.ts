@@ -1,3 +1,4 @@
+import { errorText } from "../../utils/thrown.ts";
 import { HostError, type HostErrorDetail } from "../crd/host-error.ts";
 import { listAt, textAt } from "../../utils/json.ts";
 
@@ -95,5 +96,5 @@ function rootMessage(error: Error): string {
   while (root.cause instanceof Error) {
     root = root.cause;
   }
-  return root.message === "" ? root.name : root.message;
+  return errorText(root) || root.name;
 }

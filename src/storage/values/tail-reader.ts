@@ -1,3 +1,4 @@
+import { threadPoolSize } from "../../utils/thread-pool.ts";
 import { runsOf, type Tail, type TailRun } from "./tail-runs.ts";
 import type { ValuePlace } from "./value-place.ts";
 
@@ -28,8 +29,6 @@ const LOSS_MS_MAX = 5;
  */
 const HANDED_OVER = 256;
 
-/** Node.js has this many threads for files, unless UV_THREADPOOL_SIZE sets another number. */
-const THREADS_DEFAULT = 4;
 /**
  * The number of threads in the Node.js thread pool that reads of large values leave free. Each
  * write waits for two syncs in that pool, one of RocksDB's write-ahead log and one of the file of
@@ -61,8 +60,7 @@ interface Request {
  * same time. The limit leaves some threads free for syncing writes.
  */
 export function readsMaxFor(environment: NodeJS.ProcessEnv): number {
-  const threads = Number.parseInt(environment["UV_THREADPOOL_SIZE"] ?? "", 10) || THREADS_DEFAULT;
-  return Math.max(1, threads - THREADS_KEPT_FREE);
+  return Math.max(1, threadPoolSize(environment) - THREADS_KEPT_FREE);
 }
 
 /**

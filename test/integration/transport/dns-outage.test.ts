@@ -37,13 +37,17 @@ class TestDns {
     let unanswered = 0;
     return new PeerNames({
       clock: new SystemClock(),
-      lookup: (_name, found) => {
-        if (this.isUp) {
-          setImmediate(() => found(null, [{ address: "127.0.0.1", family: 4 }]));
-        } else {
-          unanswered += 1;
-          this.unansweredMax = Math.max(this.unansweredMax, unanswered);
-        }
+      resolver: {
+        lookupsMax: 2,
+        probe: async () => this.isUp,
+        lookup: (_name, found) => {
+          if (this.isUp) {
+            setImmediate(() => found(null, [{ address: "127.0.0.1", family: 4 }]));
+          } else {
+            unanswered += 1;
+            this.unansweredMax = Math.max(this.unansweredMax, unanswered);
+          }
+        },
       },
     });
   }

@@ -2,19 +2,24 @@ import { describe, expect, it } from "vitest";
 import { PeerNames } from "../../../src/transport/peer-names.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
 import { settle } from "../../support/node-harness.ts";
+import { failedLookup } from "../../support/system-errors.ts";
 
 type Found = (error: Error | null, addresses?: { address: string; family: number }[]) => void;
 
 /** DNS that answers when the test says so. */
-function createNames() {
+function createNames(lookupsMax = 2) {
   const clock = new ManualClock();
   const asked: string[] = [];
   const open: Found[] = [];
   const names = new PeerNames({
     clock,
-    lookup: (name, found) => {
-      asked.push(name);
-      open.push(found);
+    resolver: {
+      lookupsMax,
+      probe: async (name) => name.startsWith("healthy"),
+      lookup: (name, found) => {
+        asked.push(name);
+        open.push(found);
+      },
     },
   });
   const results: string[] = [];
@@ -27,10 +32,10 @@ function createNames() {
     });
     return connection;
   };
-  const answer = (result: string | Error): void => {
-    const found = open.shift();
-    if (result instanceof Error) {
-      found?.(result);
+  const answer = (result: string | [Error], at = 0): void => {
+    const [found] = open.splice(at, 1);
+    if (Array.isArray(result)) {
+      found?.(...result);
     } else {
       found?.(null, [{ address: result, family: 4 }]);
     }
@@ -48,10 +53,44 @@ describe("the names of peers", () => {
     expect(asked).toEqual(["a"]);
     answer("10.0.0.1");
     expect(asked).toEqual(["a", "b"]);
-    answer(new Error("no such name"));
+    answer(failedLookup("ENOTFOUND", "b"));
     answer("10.0.0.3");
 
-    expect(results).toEqual(["a 10.0.0.1", "a 10.0.0.1", "b no such name", "c 10.0.0.3"]);
+    expect(results).toEqual([
+      "a 10.0.0.1",
+      "a 10.0.0.1",
+      "b getaddrinfo ENOTFOUND b",
+      "c 10.0.0.3",
+    ]);
+  });
+
+  it.each([2, 5])("keep one of %i threads for names whose probe succeeds", async (lookupsMax) => {
+    const { clock, asked, results, find, answer } = createNames(lookupsMax);
+    const silent = ["a", "b", "c", "d", "e"];
+    const healthy = ["healthy-1", "healthy-2"];
+
+    for (const name of [...silent, ...healthy]) {
+      find(name);
+    }
+    clock.advance(250);
+    await settle();
+    expect(asked).toHaveLength(lookupsMax);
+    answer("10.0.0.1", -1);
+    answer("10.0.0.2", -1);
+
+    expect(asked).toEqual([...silent.slice(0, lookupsMax - 1), ...healthy]);
+    expect(results).toEqual(["healthy-1 10.0.0.1", "healthy-2 10.0.0.2"]);
+  });
+
+  it("keep their place in the queue between two connection attempts", () => {
+    const { asked, find, answer } = createNames();
+
+    find("a");
+    find("b").isWanted = false;
+    find("c");
+    answer(failedLookup("EAI_AGAIN", "a"));
+
+    expect(asked).toEqual(["a", "b"]);
   });
 
   it("give way to the last known address when DNS is silent or has none", () => {
@@ -62,9 +101,10 @@ describe("the names of peers", () => {
     expect(results).toEqual([]);
     clock.advance(250);
     expect(results).toEqual(["a 10.0.0.9", "b fd00::9"]);
-    answer(new Error("timed out"));
+    clock.advance(10_000);
+    answer(failedLookup("EAI_AGAIN", "a"));
     find("a", "10.0.0.9");
-    answer(new Error("timed out"));
+    answer(failedLookup("EAI_AGAIN", "a"));
 
     expect(results).toEqual(["a 10.0.0.9", "b fd00::9", "a 10.0.0.9"]);
     // Nobody waited for the second one any more.
