@@ -308,16 +308,27 @@ function createListener(
   { proposals, reads, jointExits }: Requests,
   { storage }: Pick<RaftNodeDependencies, "storage">,
 ): AppliedListener {
+  let observedIndex = storage.memberBook().configurationIndex;
+  const observeConfiguration = (): void => {
+    const { configurationIndex } = storage.memberBook();
+    jointExits.observe(configurationIndex);
+    if (configurationIndex !== observedIndex) {
+      observedIndex = configurationIndex;
+      // Raft drops responses from a leader that is not in this member's configuration. That happens
+      // to a new member, and to one that was away while the leader was added.
+      reads.restartRound();
+    }
+  };
   return {
     applied: (entries) => {
       proposals.applied(entries);
       reads.applied(storage.appliedIndex());
-      jointExits.observe(storage.memberBook().configurationIndex);
+      observeConfiguration();
     },
     installed: (index) => {
       proposals.installed(index);
       reads.applied(index);
-      jointExits.observe(storage.memberBook().configurationIndex);
+      observeConfiguration();
     },
   };
 }

@@ -139,6 +139,14 @@ export class Reads {
     this.#round = null;
   }
 
+  /** Replaces the round in progress, if any, because its response may have been dropped. */
+  restartRound(): void {
+    if (this.#round !== null) {
+      this.abandonRound();
+      this.requestRound();
+    }
+  }
+
   tick(): void {
     if (this.#round === null) {
       return;

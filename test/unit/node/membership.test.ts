@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import type { RaftNode } from "../../../src/node.ts";
+import { pause } from "../../../src/utils/pause.ts";
 import { FOREVER, MemoryCluster } from "../../support/memory-cluster.ts";
 import { bytes, rejection, TICK_MS } from "../../support/node-harness.ts";
 
@@ -31,6 +32,21 @@ describe("membership on a memory network", () => {
 
     expect(leader.status().confState.voters).toEqual([1]);
     expect(cluster.rows(1)).toEqual(["two", "one"]);
+  });
+
+  it("lets a new member serve as soon as it has caught up", async () => {
+    cluster = new MemoryCluster({ raft: { electionTicks: 200 } });
+    await cluster.startVoters(1);
+    cluster.member(1).transport.onSnapshot = async function* ({ chunks }) {
+      // Meanwhile the new member makes its first read, and drops the response.
+      await pause(5 * TICK_MS, new AbortController().signal, cluster.clock);
+      yield* chunks;
+    };
+
+    await cluster.addLearner(2);
+    await cluster.tick();
+
+    expect(cluster.member(2).node.status().serving).toEqual({ kind: "serving" });
   });
 
   it("lets a leader remove itself: it answers, and another one leads", async () => {
