@@ -1,10 +1,11 @@
 import type { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { Clock } from "../utils/clock.ts";
 import { fileVersion } from "../utils/file-version.ts";
 import type { Logger } from "../utils/logger.ts";
-import { errorCode, errorText } from "../utils/thrown.ts";
+import { errorCode, errorText, toError } from "../utils/thrown.ts";
 import {
   CertificateError,
   joinCertificates,
@@ -59,10 +60,22 @@ export interface Credentials extends CertificateTexts {
   readonly names: readonly string[];
 }
 
+type ClientTrust = Pick<Credentials, "clientAuthorities" | "clientFingerprints">;
+
+/**
+ * The value of `clientAuthorities` while their file has never been usable. No client CA is trusted
+ * then, but clients are still asked for their certificates.
+ */
+export const UNKNOWN_AUTHORITIES = "";
+
+/** A file could not be read. Unlike bad content, that can pass without a change of the file. */
+class UnreadableFileError extends CertificateError {}
+
 /**
  * Reads this node's certificate from a folder whose files may change while the process runs, such
- * as a mounted Secret. Changed files are adopted together, and only if they match each other. Until
- * then the last valid set stays in use. An empty folder is not an error.
+ * as a mounted Secret. The certificate, its key and the members' CAs are adopted together, and only
+ * if they match each other. The client CAs are adopted separately, so that a bad file affects only
+ * what needs it. Each part keeps its last valid content. An empty folder is not an error.
  */
 export class CertificateFolder {
   readonly #path: string;
@@ -111,25 +124,39 @@ export class CertificateFolder {
       return;
     }
     const path = this.#path;
-    try {
-      const credentials = readCredentials(path);
-      // If the certificate files were replaced while we read them, the result may mix old and new
-      // files. It is discarded, and the next check reads them again.
-      if (this.#filesVersion() !== version) {
-        return;
-      }
-      this.#version = version;
-      this.#problem = null;
-      this.#current = credentials ?? this.#current;
-      if (credentials !== null) {
-        const { fingerprint, expiresAtMs } = credentials;
-        const expiresAt = new Date(expiresAtMs).toISOString();
-        this.#logger.info("certificate loaded", { path, fingerprint, expiresAt });
-      }
-    } catch (error) {
-      this.#version = version;
-      this.#problem = errorText(error);
-      this.#logger.warn("certificate not loaded", { path, error: this.#problem });
+    const own = attempt(() => readCredentials(path));
+    const clients = attempt(() => clientTrustOf(readIfPresent(path, CLIENT_AUTHORITIES_FILE)));
+    // If the certificate files were replaced while we read them, the result may mix old and new
+    // files. It is discarded, and the next check reads them again.
+    if (this.#filesVersion() !== version) {
+      return;
+    }
+    const errors = [own, clients].filter((part) => part instanceof Error);
+    this.#version = errors.some((error) => error instanceof UnreadableFileError) ? null : version;
+    const problem = errors.length === 0 ? null : errors.map(errorText).join("; ");
+    if (problem !== null && problem !== this.#problem) {
+      const part = own instanceof Error ? "certificate" : "client CAs";
+      this.#logger.warn(`${part} not loaded`, { path, error: problem });
+    }
+    this.#problem = problem;
+    const usable = own instanceof Error ? this.#current : own;
+    if (usable !== null) {
+      this.#adopt({ ...usable, ...(clients instanceof Error ? this.#lastClientTrust() : clients) });
+    }
+  }
+
+  #lastClientTrust(): ClientTrust {
+    const { clientAuthorities = UNKNOWN_AUTHORITIES, clientFingerprints = new Set<string>() } =
+      this.#current ?? {};
+    return { clientAuthorities, clientFingerprints };
+  }
+
+  #adopt(credentials: Credentials): void {
+    if (!isDeepStrictEqual(credentials, this.#current)) {
+      this.#current = credentials;
+      const { fingerprint, expiresAtMs } = credentials;
+      const expiresAt = new Date(expiresAtMs).toISOString();
+      this.#logger.info("certificate loaded", { path: this.#path, fingerprint, expiresAt });
     }
   }
 
@@ -138,8 +165,17 @@ export class CertificateFolder {
   }
 }
 
+function attempt<Part>(read: () => Part): Part | Error {
+  try {
+    return read();
+  } catch (error) {
+    return toError(error);
+  }
+}
+
 /**
- * Reads a certificate folder. Returns null if it holds neither a certificate nor a key.
+ * Reads a certificate folder without its client CAs, which only the client port needs. Returns null
+ * if it holds neither a certificate nor a key.
  *
  * @throws CertificateError if the files are incomplete, damaged or do not match.
  */
@@ -156,8 +192,7 @@ export function readCredentials(path: string): Credentials | null {
     );
     throw new CertificateError(`${path} lacks ${missing.join(" and ")}`);
   }
-  const clientAuthorities = readIfPresent(path, CLIENT_AUTHORITIES_FILE);
-  return createCredentials({ certificate, key, trusted, clientAuthorities });
+  return createCredentials({ certificate, key, trusted, clientAuthorities: null });
 }
 
 /**
@@ -218,12 +253,8 @@ export function createCredentials(texts: CertificateTexts): Credentials {
       `${KEY_FILE} is not the key of the certificate in ${CERTIFICATE_FILE}`,
     );
   }
-  const fingerprintsOf = (file: string, text: string): readonly string[] =>
-    named(file, () => requireCertificates(text)).map(({ fingerprint }) => fingerprint);
   const trustedFingerprints = fingerprintsOf(TRUSTED_FILE, trusted);
-  const clientFingerprints = new Set(
-    clientAuthorities === null ? [] : fingerprintsOf(CLIENT_AUTHORITIES_FILE, clientAuthorities),
-  );
+  const { clientFingerprints } = clientTrustOf(clientAuthorities);
   try {
     createTrustingContext(trusted, { cert: certificate, key: texts.key });
   } catch (error) {
@@ -243,6 +274,17 @@ export function createCredentials(texts: CertificateTexts): Credentials {
   };
 }
 
+function clientTrustOf(clientAuthorities: string | null): ClientTrust {
+  const clientFingerprints = new Set(
+    clientAuthorities === null ? [] : fingerprintsOf(CLIENT_AUTHORITIES_FILE, clientAuthorities),
+  );
+  return { clientAuthorities, clientFingerprints };
+}
+
+function fingerprintsOf(file: string, text: string): readonly string[] {
+  return named(file, () => requireCertificates(text)).map(({ fingerprint }) => fingerprint);
+}
+
 function namesOf({ subjectAltName = "" }: X509Certificate): readonly string[] {
   return subjectAltName
     .split(", ")
@@ -257,7 +299,7 @@ function readIfPresent(path: string, name: string): string | null {
     if (errorCode(error) === "ENOENT") {
       return null;
     }
-    throw new CertificateError(`cannot read ${join(path, name)}: ${errorText(error)}`, {
+    throw new UnreadableFileError(`cannot read ${join(path, name)}: ${errorText(error)}`, {
       cause: error,
     });
   }
