@@ -4,7 +4,7 @@ import type { Server, TLSSocket } from "node:tls";
 import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
 import { errorCode } from "../utils/thrown.ts";
-import type { Credentials } from "./certificate-folder.ts";
+import { type Credentials, UNKNOWN_AUTHORITIES } from "./certificate-folder.ts";
 import { type Authorities, identify } from "./identity.ts";
 import { opensslReason } from "./openssl-reason.ts";
 import { readCertificates } from "./pem.ts";
@@ -236,6 +236,9 @@ export class Entrance {
     const authorities = {
       clientAuthorities: readCertificates(forClients),
       memberAuthorities: readCertificates(trusted),
+      ...(this.#port === "client" && clientAuthorities === UNKNOWN_AUTHORITIES
+        ? { ownChain: readCertificates(certificate) }
+        : {}),
     };
     server.on("secureConnection", (socket) => {
       // A slow handshake may end after its CA was dropped.

@@ -18,6 +18,11 @@ export interface Authorities {
   readonly clientAuthorities: readonly Certificate[];
   /** The CAs that sign members' certificates. */
   readonly memberAuthorities: readonly Certificate[];
+  /**
+   * The node's own certificate chain, given only while the client CAs are unknown. Any other
+   * intermediate CA may then be one that signs only for clients.
+   */
+  readonly ownChain?: readonly Certificate[];
 }
 
 interface Peer {
@@ -53,6 +58,12 @@ export function identify(
     authorities.filter((one) => leadsTo(chain, one));
   const [ofClients, ofMembers] = [signersAmong(clientAuthorities), signersAmong(memberAuthorities)];
   const shared = new Set(memberAuthorities.map(({ fingerprint }) => fingerprint));
+  if (trust.ownChain !== undefined) {
+    const known = new Set([...shared, ...trust.ownChain.map(({ fingerprint }) => fingerprint)]);
+    if (chain.slice(1).some(({ fingerprint }) => !known.has(fingerprint))) {
+      return invalid(OTHER_CA);
+    }
+  }
   const isOnlyForClients = ofClients.some(({ fingerprint }) => !shared.has(fingerprint));
   if (!isOnlyForClients && isForOneOf(certificate, trust.memberHosts)) {
     return { identity: { kind: "member" }, signers: ofMembers };
