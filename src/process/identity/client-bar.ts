@@ -1,7 +1,7 @@
-import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { syncFolder, writeDurably } from "../../utils/durable-file.ts";
+import { mayExist } from "../../utils/missing-file.ts";
 
 /** This file in the data folder keeps clients out, also across restarts. RocksDB ignores it. */
 const BAR_FILE = "clients-held";
@@ -24,7 +24,7 @@ export class ClientBar {
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir;
-    this.#isBarred = existsSync(join(dataDir, BAR_FILE));
+    this.#isBarred = mayExist(join(dataDir, BAR_FILE));
   }
 
   get isBarred(): boolean {

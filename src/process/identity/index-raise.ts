@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { applyCommands, type ApplyDependencies } from "../../core/apply-commands.ts";
@@ -13,6 +13,7 @@ import { writeDurably } from "../../utils/durable-file.ts";
 import { integerAt, parseJson, textAt } from "../../utils/json.ts";
 import type { Logger } from "../../utils/logger.ts";
 import type { RevisionRaise } from "./recovery-plan.ts";
+import { mayExist } from "../../utils/missing-file.ts";
 
 /**
  * A custom state machine uses log indexes as ids, so a cluster that is recovered from quorum loss
@@ -44,7 +45,7 @@ interface RaiseParts extends Omit<ApplyDependencies, "stateMachine"> {
 export async function raiseIndex(dataDir: string, parts: RaiseParts): Promise<void> {
   const { storage, machine, logger } = parts;
   const path = join(dataDir, RAISE_FILE);
-  if (!existsSync(path)) {
+  if (!mayExist(path)) {
     return;
   }
   const plan = parseJson(readFileSync(path, "utf8"));

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { parseSavedMachine, type SavedMachine } from "../../model/saved-machine.ts";
@@ -7,6 +7,7 @@ import { BackupHash } from "../../state-machine/backup-chunks.ts";
 import { writeDurably } from "../../utils/durable-file.ts";
 import { integerAt, parseJson, valueAt } from "../../utils/json.ts";
 import { ConfigurationError } from "../process-outcome.ts";
+import { mayExist } from "../../utils/missing-file.ts";
 
 /** This file in the data folder says which custom state machine the volume was restored for. */
 const MACHINE_FILE = "restored-machine";
@@ -39,7 +40,7 @@ export async function writeRestoredMachine(
  */
 export function readRestoredMachine(dataDir: string): RestoredMachine | null {
   const path = join(dataDir, MACHINE_FILE);
-  if (!existsSync(path)) {
+  if (!mayExist(path)) {
     return null;
   }
   const found = parseJson(readFileSync(path, "utf8"));
@@ -73,7 +74,7 @@ export async function writeOwnChunks(
 }
 
 export function hasOwnChunks(dataDir: string): boolean {
-  return existsSync(join(dataDir, CHUNKS_FILE));
+  return mayExist(join(dataDir, CHUNKS_FILE));
 }
 
 export async function removeOwnChunks(dataDir: string): Promise<void> {

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { ModeSetting } from "../../api/auth/member-auth.ts";
@@ -8,6 +8,7 @@ import { syncFolder, writeDurably } from "../../utils/durable-file.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { ConfigurationError } from "../process-outcome.ts";
+import { mayExist } from "../../utils/missing-file.ts";
 
 /** RocksDB and older releases ignore this file in the data folder. */
 const FILE_NAME = "auth-mode";
@@ -72,7 +73,7 @@ export class StoredAuthMode implements ModeSetting {
 }
 
 function readMode(path: string): AuthMode | null {
-  if (!existsSync(path)) {
+  if (!mayExist(path)) {
     return null;
   }
   const text = readFileSync(path, "utf8").trim();

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { RocksDb } from "../../storage/rocksdb/rocksdb-binding.ts";
 import { syncFolder } from "../../utils/durable-file.ts";
 import { ConfigurationError } from "../process-outcome.ts";
+import { isUnusablePath } from "../../utils/missing-file.ts";
 
 /** This marker file is in the data folder from the first write of a restore until its end. */
 const MARK_FILE = "unfinished-restore";
@@ -73,9 +74,11 @@ export async function isRestoreUnfinished(dataDir: string): Promise<boolean> {
   try {
     await lstat(join(dataDir, MARK_FILE));
     return true;
-  } catch {
-    // Any failure to find the marker file counts as "no unfinished restore". If the data folder
-    // itself is unusable, that is reported when it is opened next.
+  } catch (error) {
+    if (!isUnusablePath(error)) {
+      throw error;
+    }
+    // If the data folder itself is unusable, that is reported when it is opened next.
     return false;
   }
 }
