@@ -32,7 +32,7 @@ const FOUND_AT_LENGTH_MAX = 60;
 /**
  * The settings that the operator sends with each `Status` call, so that changing them needs no
  * restart. `admin.proto` describes them. A member keeps its present value of a setting that is
- * null.
+ * null. `src/process/settings/stored-settings.ts` says how each survives a restart.
  */
 export type MemberSettings = Readonly<ReturnType<typeof decodeSettings>>;
 

@@ -65,7 +65,7 @@ import { type RecoverableStorage, recoverStorage } from "./identity/recover-stor
 import { ABANDONED, checkGivingUp, whyNotRecovered } from "./identity/recovery-refusal.ts";
 import { quotaBytesOf, spaceShortageOf, spareBytesOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { OwnerSettings } from "./owner-settings.ts";
+import { OwnerSettings } from "./settings/owner-settings.ts";
 
 const RECOVERY_POLL_MS = 5;
 
@@ -200,6 +200,7 @@ export class NodeProcess implements ProcessControl {
     try {
       // Bootstrap waits in the same queue, so it sees the result of this check.
       this.#identityChanges = this.#restored.check();
+      await this.#apply(this.#settings.stored.current);
       const addresses = await this.#ports.open();
       this.#clientPort = parseHostPort(addresses.client)?.port ?? null;
       this.#dependencies.crashPoint("after-listen");
@@ -287,6 +288,10 @@ export class NodeProcess implements ProcessControl {
   }
 
   async configure(settings: MemberSettings): Promise<void> {
+    await Promise.all([this.#apply(settings), this.#settings.stored.add(settings)]);
+  }
+
+  async #apply(settings: MemberSettings): Promise<void> {
     const { abandoned } = this.#dependencies;
     await applySettings(settings, {
       claimBytes: (bytes) => this.#storage.claimVolume?.(bytes),
@@ -777,6 +782,7 @@ export class NodeProcess implements ProcessControl {
     await this.#integrity.close();
     await this.#assigned?.close();
     await this.#dependencies.abandoned.settled();
+    await this.#settings.close();
     await this.#storage.close();
     await this.#ports.close();
   }

@@ -26,8 +26,8 @@ export class HistorySetting {
   #bounds: HistoryBounds;
   /**
    * True if the operator has said that the limits on the key history are defaults and not a user's
-   * choice. Only default limits may be shortened automatically. It is false after the node starts,
-   * until the operator says otherwise, because a user may have chosen a longer history.
+   * choice. Only default limits may be shortened automatically. It is false until the operator
+   * says otherwise, because a user may have chosen a longer history.
    */
   #areDefault = false;
   /** Says which archivers and mirrors compaction waits for. */

@@ -1,13 +1,16 @@
-import type { SettingEffects } from "../api/member-settings.ts";
-import type { Logger } from "../utils/logger.ts";
-import { HistorySetting } from "./chores/history-setting.ts";
+import type { SettingEffects } from "../../api/member-settings.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { HistorySetting } from "../chores/history-setting.ts";
 import { FormatLimit } from "./format-limit.ts";
-import type { NodeProcessOptions } from "./options.ts";
+import type { NodeProcessOptions } from "../options.ts";
+import { StoredSettings } from "./stored-settings.ts";
 
 /** What the cluster's owner has chosen. The operator's values replace those of the options. */
 export class OwnerSettings {
   readonly history: HistorySetting;
   readonly formatLimit: FormatLimit;
+  readonly stored: StoredSettings;
   scaleCommand: string | null = null;
 
   readonly effects: Pick<
@@ -26,10 +29,19 @@ export class OwnerSettings {
 
   constructor(
     options: NodeProcessOptions,
-    dependencies: { readonly logger: Logger; readonly hasTenants: () => boolean },
+    dependencies: {
+      readonly clock: Clock;
+      readonly logger: Logger;
+      readonly hasTenants: () => boolean;
+    },
   ) {
     const maxLagSeconds = options.readerLagSecondsMax;
     this.history = new HistorySetting(options.history, { ...dependencies, maxLagSeconds });
     this.formatLimit = new FormatLimit(options, dependencies);
+    this.stored = new StoredSettings(options, dependencies);
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.formatLimit.close(), this.stored.close()]);
   }
 }
