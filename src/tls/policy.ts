@@ -23,6 +23,12 @@ export const CLIENT_CERTIFICATES: readonly ClientCertificates[] = ["None", "Opti
 export const PEER_MODES: readonly PeerMode[] = ["Off", "Prefer", "Require"];
 
 /**
+ * The gRPC trailer in which the peer port names its `PeerMode` when it refuses a call without the
+ * admin token. A new member learns from it whether the token must be encrypted.
+ */
+export const PEER_MODE_TRAILER = "raft-peer-tls";
+
+/**
  * The TLS settings of a node until the operator sets others. They refuse nothing that worked
  * without TLS.
  */
@@ -31,6 +37,9 @@ export const INITIAL_POLICY: TlsPolicy = {
   clientCertificates: "None",
   peers: "Off",
 };
+
+export const PLAINTEXT_WARNING =
+  "this member has a tls-dir, but sends the admin token and all data to the other members in plaintext: restart the members one at a time with the option peer-tls=Prefer and then rotate the admin token, or set peer-tls=Off to keep plaintext";
 
 /** Whose certificate a connection has shown. */
 export type Identity =

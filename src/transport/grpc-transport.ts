@@ -269,6 +269,11 @@ export class GrpcTransport implements Transport {
     }
   }
 
+  /** The addresses of all peers, including a leader that this node's member list still lacks. */
+  get peerAddresses(): readonly string[] {
+    return [...this.#links.values()].map(({ peer }) => peer.address);
+  }
+
   get attemptMs(): number {
     return this.#timings.silenceMaxMs;
   }

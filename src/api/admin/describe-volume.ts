@@ -1,6 +1,8 @@
 import { VOLUMES } from "../../gen/methods.ts";
-import { callUnary, tokenMetadata } from "../../grpc/unary-client.ts";
+import { RPC_CODE } from "../../grpc/rpc-error.ts";
+import { callUnary, isCallError, tokenMetadata } from "../../grpc/unary-client.ts";
 import type { MemberBook } from "../../storage/types.ts";
+import { PEER_MODE_TRAILER } from "../../tls/policy.ts";
 import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
 import type { PeerIdentity } from "../../transport/types.ts";
 import { openMemberChannel } from "../member-channel.ts";
@@ -56,6 +58,22 @@ export async function describeVolume(
   const nodeId = answer.nodeId || members.find((member) => member.storeId === storeId)?.nodeId;
   const own = nodeId === undefined ? {} : { nodeId };
   return { storeId, cluster: clusterId === "" ? null : { clusterId, book, ...own } };
+}
+
+/**
+ * Asks the member at `address` for its `PeerMode`, without sending the admin token. Returns null for
+ * an earlier release, which does not name its mode. Rejects if the member does not respond.
+ */
+export async function askPeerMode(address: string, options: VolumeCall): Promise<string | null> {
+  try {
+    await describeVolume(address, { ...options, authorization: "Bearer none" });
+  } catch (error) {
+    if (isCallError(error) && error.code === RPC_CODE.UNAUTHENTICATED) {
+      return error.metadata.get(PEER_MODE_TRAILER)[0]?.toString() ?? null;
+    }
+    throw error;
+  }
+  throw new Error(`${address} is no member, because it answers without the admin token`);
 }
 
 /** Asks the node at `address` who it is. Rejects if it does not respond or cannot tell. */

@@ -114,13 +114,17 @@ function delayRequests(clock: AuthDependencies["clock"]): Visit {
 }
 
 /** Refuses calls that do not carry the cluster's admin token. */
-export function requireToken(token: Pick<AdminToken, "accepts">): CallStep {
+export function requireToken(
+  token: Pick<AdminToken, "accepts">,
+  trailers: () => RpcError["trailers"] = () => ({}),
+): CallStep {
   return {
     checkHeaders: (call, service) => {
       if (!token.accepts(call.header("authorization"))) {
         throw new RpcError(
           RPC_CODE.UNAUTHENTICATED,
           `${service} needs the cluster's admin token as metadata "authorization: Bearer <token>"`,
+          { trailers: trailers() },
         );
       }
     },

@@ -1,3 +1,4 @@
+import { PEER_MODE_TRAILER, type PeerMode } from "../../tls/policy.ts";
 import type { AdminToken } from "../admin-token.ts";
 import type { ServiceEnvironment } from "../service-environment.ts";
 import { createTracer, type Tracing } from "../tracing/call-tracer.ts";
@@ -20,7 +21,15 @@ export type Pipelines = Readonly<
  */
 export function createPipelines(
   environment: ServiceEnvironment,
-  { tracing, token }: { readonly tracing: Tracing; readonly token: Pick<AdminToken, "accepts"> },
+  {
+    tracing,
+    token,
+    peerMode = () => "Off",
+  }: {
+    readonly tracing: Tracing;
+    readonly token: Pick<AdminToken, "accepts">;
+    readonly peerMode?: () => PeerMode;
+  },
 ): Pipelines {
   const { meters, memberAuth } = environment;
   const checkCaller =
@@ -51,6 +60,6 @@ export function createPipelines(
     admin,
     // The client services through which the admin port reads the data of a withdrawn member.
     withdrawn: [...admin, actAsCluster()],
-    peer: [requireToken(token)],
+    peer: [requireToken(token, () => ({ [PEER_MODE_TRAILER]: peerMode() }))],
   };
 }
