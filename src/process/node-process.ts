@@ -8,8 +8,7 @@ import type { MachineDependencies } from "./machines/machine-kind.ts";
 import { SessionMetrics } from "../state-machine/sessions/session-metrics.ts";
 import { TransportMetrics } from "../transport/transport-metrics.ts";
 import type { Introduction } from "../transport/types.ts";
-import { NodeTls } from "../tls/node-tls.ts";
-import type { OutgoingSecurity } from "../tls/secure-socket.ts";
+import type { NodeTls } from "../tls/node-tls.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { NodeMetrics } from "../core/node-metrics.ts";
 import { sendsClientsAway } from "../core/serving-watch.ts";
@@ -37,7 +36,6 @@ import { checkSameOrigin, type IdentityStep, lastTermOf } from "./identity/ident
 import { RestoredStart } from "./identity/restored-start.ts";
 import { corruptionIn, endedRepairWait, forOnlyVoter } from "./integrity/damage-report.ts";
 import type { Integrity } from "./integrity/integrity.ts";
-import { memberHosts } from "./ports/member-hosts.ts";
 import { whyPlanAgain } from "./memory/memory-plan.ts";
 import { newClusterState } from "./identity/new-cluster.ts";
 import type { NodeProcessOptions } from "./options.ts";
@@ -57,6 +55,7 @@ import {
 import {
   createIntegrity,
   createPorts,
+  createTls,
   type NodeProcessDependencies,
   type ProcessParts,
 } from "./process-wiring.ts";
@@ -136,10 +135,7 @@ export class NodeProcess implements ProcessControl {
       clock: dependencies.clock,
       condition: () => this.#condition(),
     });
-    this.#tls = new NodeTls(
-      { certificateDir: options.tlsDir, dataDir: options.dataDir },
-      { ...dependencies, memberHosts: () => memberHosts(options, this.#storage) },
-    );
+    this.#tls = createTls(options, { ...dependencies, assigned: () => this.#assigned });
     const registry = new Registry();
     this.#nodeMetrics = new NodeMetrics({ registry, clock: dependencies.clock });
     this.#transportMetrics = new TransportMetrics({ registry });
@@ -201,6 +197,7 @@ export class NodeProcess implements ProcessControl {
       // Bootstrap waits in the same queue, so it sees the result of this check.
       this.#identityChanges = this.#restored.check();
       await this.#apply(this.#settings.stored.current);
+      await this.#tls.storeOption();
       const addresses = await this.#ports.open();
       this.#clientPort = parseHostPort(addresses.client)?.port ?? null;
       this.#dependencies.crashPoint("after-listen");
@@ -336,9 +333,13 @@ export class NodeProcess implements ProcessControl {
     await this.#assign(request, { name: "bootstrap", initial });
   }
 
-  /** How calls to other members are secured. */
-  security(): OutgoingSecurity {
-    return this.#tls.outgoing();
+  get tls(): NodeTls {
+    return this.#tls;
+  }
+
+  /** True if an operator has sent settings to this member, in this run or an earlier one. */
+  get hasOperator(): boolean {
+    return this.#settings.scaleCommand !== null;
   }
 
   /**

@@ -87,6 +87,13 @@ export function declareOptions(option: DeclareOption) {
       help: "folder with tls.crt, tls.key, ca.crt and, for client certificates, client-ca.crt; read again when they change",
       parse: optional(absolutePath),
     }),
+    peerTls: option({
+      name: "peer-tls",
+      placeholder: "Off|Prefer|Require",
+      default: "",
+      help: "without the operator: Prefer encrypts this member's connections to the others, and Require also refuses plaintext on its peer and admin ports; default: the mode that was last set, else Off, but a new embedded member with tls-dir uses Prefer unless its peers send plaintext",
+      parse: optional(oneOf("Off", "Prefer", "Require")),
+    }),
     listen: {
       client: option({
         name: "listen-client",

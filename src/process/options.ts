@@ -109,6 +109,9 @@ function* conflictsIn(
     }
     seen.set(port, name);
   }
+  if ((options.peerTls ?? "Off") !== "Off" && options.tlsDir === null) {
+    yield `--peer-tls=${options.peerTls} needs a certificate: give --tls-dir=DIR, or use --peer-tls=Off`;
+  }
   if (options.authMode !== null && !isCustom) {
     yield "--auth-mode is for a custom state machine: with --state-machine=kv, use spec.auth.mode or etcdctl auth enable";
   }

@@ -1,7 +1,7 @@
 import type { ApplyWatch } from "../core/apply-watch.ts";
 import type { Registry } from "prom-client";
 import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
-import type { NodeTls } from "../tls/node-tls.ts";
+import { NodeTls } from "../tls/node-tls.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { AdminTokens } from "../api/admin-token.ts";
@@ -61,6 +61,8 @@ export interface NodeProcessDependencies {
   readonly openError?: unknown;
   /** The results of earlier integrity checks. By default, they are read from the data folder. */
   readonly notes?: IntegrityNotes;
+  /** The addresses of peers that an embedded member knows before it has a member list. */
+  readonly knownPeers?: ReadonlySet<string>;
   readonly adminToken: AdminTokens;
   readonly abandoned: AbandonedClusters;
   readonly memory: MemoryPlan;
@@ -106,6 +108,26 @@ interface PortParts extends ProcessParts {
   readonly hasDiverged: () => boolean;
   /** Returns the keys and users that the API reports on, or null if there are none. */
   readonly kv: () => KvStateMachine | null;
+}
+
+export function createTls(
+  options: NodeProcessOptions,
+  parts: NodeProcessDependencies & Pick<ProcessParts, "assigned">,
+): NodeTls {
+  const { storage, knownPeers, assigned } = parts;
+  const asksPeers = knownPeers !== undefined && storage.identity().kind === "unassigned";
+  // Each member may have a certificate for its own name alone, and a new member must reach its peers
+  // before it has their names in its member list.
+  const others = () => [...(knownPeers ?? []), ...(assigned()?.transport.peerAddresses ?? [])];
+  return new NodeTls(
+    {
+      certificateDir: options.tlsDir,
+      dataDir: options.dataDir,
+      peerMode: options.peerTls,
+      asksPeers,
+    },
+    { ...parts, memberHosts: () => memberHosts(options, storage, others()) },
+  );
 }
 
 /** Creates the component that finds and repairs damaged data, and connects it to the peers. */
@@ -201,7 +223,11 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     meters,
     machine: kv,
   };
-  const pipelines = createPipelines(host, { tracing, token: adminToken });
+  const pipelines = createPipelines(host, {
+    tracing,
+    token: adminToken,
+    peerMode: () => tls.peerMode,
+  });
   return new Ports(options, {
     services: createPortServices(host, { withdrawn, pipelines }),
     healthSteps: pipelines.health,

@@ -1,6 +1,7 @@
 import { totalmem } from "node:os";
 import { getHeapStatistics } from "node:v8";
-import { SystemClock } from "../utils/clock.ts";
+import { PLAINTEXT_WARNING } from "../tls/policy.ts";
+import { type Clock, SystemClock } from "../utils/clock.ts";
 import { isLateUse } from "../state-machine/rows/late-use.ts";
 import { finishLogs } from "../utils/log-output.ts";
 import { type Logger, createLogger } from "../utils/logger.ts";
@@ -18,6 +19,9 @@ import type { NodeProcessOptions } from "./options.ts";
 import { ConfigurationError, type ProcessOutcome, failedOutcome } from "./process-outcome.ts";
 import { writeTerminationMessage } from "./termination-message.ts";
 import { readVersion } from "./version.ts";
+
+/** A member that no operator has called within this time is taken to run without one. */
+const OPERATOR_WAIT_MS = 5000;
 
 function readMemoryLimit(options: NodeProcessOptions): number {
   return memoryLimit({
@@ -161,5 +165,21 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
   });
   const addresses = await node.start();
   logger.info("listening", { ...addresses });
+  warnOfPlaintext(node, { clock, logger });
   return node;
+}
+
+/** Warns once, when the node is in a cluster. An operator reports plaintext in its own status. */
+function warnOfPlaintext(
+  node: NodeProcess,
+  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
+): void {
+  const timer = clock.every(OPERATOR_WAIT_MS, () => {
+    if (node.hasOperator || !node.tls.isPlaintextByDefault) {
+      timer[Symbol.dispose]();
+    } else if (node.status().state === "running") {
+      timer[Symbol.dispose]();
+      logger.warn(PLAINTEXT_WARNING);
+    }
+  });
 }

@@ -4,7 +4,7 @@ import type { Logger } from "../utils/logger.ts";
 import { errorText } from "../utils/thrown.ts";
 import { CertificateFolder, type Credentials } from "./certificate-folder.ts";
 import { Entrance, type EntranceOptions } from "./entrance.ts";
-import type { TlsPolicy } from "./policy.ts";
+import type { PeerMode, TlsPolicy } from "./policy.ts";
 import type { OutgoingSecurity } from "./secure-socket.ts";
 import { readStoredPolicy, storePolicy } from "./stored-policy.ts";
 
@@ -16,6 +16,10 @@ export interface NodeTlsOptions {
    * show a certificate).
    */
   readonly dataDir: string;
+  /** The value of `--peer-tls`, which takes precedence over the mode of any policy. */
+  readonly peerMode?: PeerMode | null;
+  /** True for a new member that will learn from its peers whether they use TLS. */
+  readonly asksPeers?: boolean;
 }
 
 export interface NodeTlsDependencies {
@@ -52,11 +56,15 @@ export class NodeTls {
   readonly #folder: CertificateFolder | null;
   readonly #dependencies: NodeTlsDependencies;
   readonly #entrances = new Set<Entrance>();
+  readonly #fixedPeerMode: PeerMode | null;
   #policy: TlsPolicy;
+  /** The policy on disk, which differs from the one in effect until a new peer mode is stored. */
+  #stored: TlsPolicy;
+  #isUndecided: boolean;
   /**
    * A chain of promises that writes changes of the node's TLS settings to disk one after another.
    */
-  #storing: Promise<void> = Promise.resolve();
+  #storing: Promise<unknown> = Promise.resolve();
 
   /**
    * Loads the node's TLS settings from its data folder.
@@ -68,7 +76,41 @@ export class NodeTls {
     this.#dataDir = dataDir;
     this.#dependencies = dependencies;
     this.#folder = path === null ? null : new CertificateFolder({ path }, dependencies);
-    this.#policy = readStoredPolicy(dataDir);
+    this.#fixedPeerMode = options.peerMode ?? null;
+    this.#stored = readStoredPolicy(dataDir);
+    this.#policy = this.#withFixedMode(this.#stored);
+    this.#isUndecided = options.asksPeers === true && this.isPlaintextByDefault;
+    if (this.#isUndecided) {
+      this.#policy = { ...this.#policy, peers: "Prefer" };
+    }
+  }
+
+  get peerMode(): PeerMode {
+    return this.#policy.peers;
+  }
+
+  /** True if the node has a certificate folder, but sends plaintext although no option says so. */
+  get isPlaintextByDefault(): boolean {
+    return this.#folder !== null && this.#fixedPeerMode === null && this.#policy.peers === "Off";
+  }
+
+  /** True while a new member waits for `decide`. It uses TLS until then. */
+  get isUndecided(): boolean {
+    return this.#isUndecided;
+  }
+
+  /** Rejects if the mode cannot be stored, because the next start would then use plaintext. */
+  async decide(peers: PeerMode): Promise<void> {
+    await this.#change({ ...this.#policy, peers });
+    this.#isUndecided = false;
+  }
+
+  /** Stores the mode of `--peer-tls`, so that it outlasts a downgrade to a release without it. */
+  async storeOption(): Promise<void> {
+    if (this.#fixedPeerMode !== null) {
+      this.setPolicy(this.#policy);
+      await this.#storing;
+    }
   }
 
   status(): NodeTlsStatus {
@@ -89,20 +131,31 @@ export class NodeTls {
    */
   setPolicy(policy: TlsPolicy): void {
     const { logger } = this.#dependencies;
-    this.#storing = this.#storing
-      .then(async () => {
-        if (!isDeepStrictEqual(policy, this.#policy)) {
-          await storePolicy(this.#dataDir, policy);
-          this.#policy = policy;
-          logger.info("the rules for connections changed", { ...policy });
-          for (const entrance of this.#entrances) {
-            entrance.reconsider();
-          }
+    this.#change(this.#withFixedMode(policy)).catch((error: unknown) => {
+      logger.warn("the rules for connections cannot be stored", { error: errorText(error) });
+    });
+  }
+
+  #withFixedMode(policy: TlsPolicy): TlsPolicy {
+    return { ...policy, peers: this.#fixedPeerMode ?? policy.peers };
+  }
+
+  #change(policy: TlsPolicy): Promise<void> {
+    const changed = this.#storing.then(async () => {
+      if (!isDeepStrictEqual(policy, this.#stored)) {
+        await storePolicy(this.#dataDir, policy);
+        this.#stored = policy;
+      }
+      if (!isDeepStrictEqual(policy, this.#policy)) {
+        this.#policy = policy;
+        this.#dependencies.logger.info("the rules for connections changed", { ...policy });
+        for (const entrance of this.#entrances) {
+          entrance.reconsider();
         }
-      })
-      .catch((error: unknown) => {
-        logger.warn("the rules for connections cannot be stored", { error: errorText(error) });
-      });
+      }
+    });
+    this.#storing = Promise.allSettled([changed]);
+    return changed;
   }
 
   /** Returns how this node must secure its connections to other members. */

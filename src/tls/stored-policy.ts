@@ -22,7 +22,7 @@ export class StoredPolicyError extends Error {
 }
 
 /**
- * Reads the TLS settings that the operator last sent to this node. The node applies them from its
+ * Reads the TLS settings that were last set for this node. The node applies them from its
  * start, before the operator can reach it.
  *
  * @throws StoredPolicyError if the file is damaged.

@@ -1,15 +1,15 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { emitWarning } from "node:process";
 import { AdminToken, bearerTokenIn, type TokenSet } from "../../api/admin-token.ts";
-import { describeVolume, type VolumeDescription } from "../../api/admin/describe-volume.ts";
 import type { StateMachineClient } from "../../client/typed-client.ts";
-import { initialClusterState, type Leadership, type RaftNode } from "../../node.ts";
+import type { Leadership, RaftNode } from "../../node.ts";
 import type { StateMachineDefinition } from "../../state-machine/definition/types.ts";
 import { decodeJson, encodeJson } from "../../state-machine/rows/json.ts";
 import type { StateMachine } from "../../state-machine/types.ts";
 import type { MemberAddress, Storage } from "../../storage/types.ts";
+import { PLAINTEXT_WARNING } from "../../tls/policy.ts";
 import { assertNever } from "../../utils/assert.ts";
 import { SystemClock } from "../../utils/clock.ts";
-import { type Logger, SILENT_LOGGER } from "../../utils/logger.ts";
+import { SILENT_LOGGER } from "../../utils/logger.ts";
 import { AbandonedClusters } from "../identity/abandoned-clusters.ts";
 import { kindOf } from "../machines/choose-kind.ts";
 import { planMemory } from "../memory/memory-plan.ts";
@@ -18,14 +18,12 @@ import { openStorage } from "../open-storage.ts";
 import type { ListeningAddresses } from "../ports/listening-addresses.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 import { readVersion } from "../version.ts";
+import { beginCluster } from "./begin-cluster.ts";
 import { createEmbeddedClient, type EmbeddedClientOptions } from "./embedded-client.ts";
-import { enrol } from "./enrolment.ts";
-import { planFounding } from "./founding-plan.ts";
 import { checkMemberOptions, type MemberOptions } from "./member-options.ts";
 
 const CLUSTER_ID_DEFAULT = "raftcluster";
 const REQUEST_MS_MAX = 10_000;
-const ASK_AGAIN_MS = 100;
 /**
  * The admin token that embedded members use if no token file is configured. It is fixed and public,
  * so such members may communicate only over loopback.
@@ -202,7 +200,14 @@ export async function startMember(options: MemberOptions): Promise<Member> {
   const crashPoint = (): void => undefined;
   const kind = kindOf(node.stateMachine);
   const storage = await openStorage(node, { kind, memory: plan.plan, logger, crashPoint });
+  // The default logger is silent, and the program's owner must still learn of trouble with TLS.
+  const warn = (message: string): void =>
+    options.logger === undefined
+      ? emitWarning(message, "RaftClusterWarning")
+      : logger.warn(message);
+  const knownPeers = new Set(peers);
   const process = new NodeProcess(node, {
+    knownPeers,
     kind,
     storage,
     adminToken,
@@ -226,6 +231,8 @@ export async function startMember(options: MemberOptions): Promise<Member> {
       const self = { clusterId, address, storeId, peers };
       await beginCluster(self, {
         process,
+        knownPeers,
+        warn,
         authorization: () => adminToken.authorization(),
         signal,
         logger,
@@ -238,64 +245,12 @@ export async function startMember(options: MemberOptions): Promise<Member> {
     // This call is made only for its check: it throws if the node has refused to start because its
     // data folder is a copy of another member's.
     process.running();
+    if (process.tls.isPlaintextByDefault) {
+      warn(PLAINTEXT_WARNING);
+    }
     return member;
   } catch (error) {
     await member.close().catch(() => undefined);
     throw error;
-  }
-}
-
-/**
- * Polls the peers until it is clear whether to found a cluster or to join one, and then does so.
- */
-async function beginCluster(
-  self: Parameters<typeof planFounding>[0],
-  dependencies: {
-    readonly process: NodeProcess;
-    readonly authorization: () => string;
-    readonly signal: AbortSignal;
-    readonly logger: Logger;
-  },
-): Promise<void> {
-  const { process, authorization, signal, logger } = dependencies;
-  const { clusterId, storeId, peers } = self;
-  for (;;) {
-    const answers = new Map<string, VolumeDescription>();
-    await Promise.all(
-      peers.map(async (peer) => {
-        const options = { authorization: authorization(), security: process.security(), signal };
-        await describeVolume(peer, options).then(
-          (answer) => answers.set(peer, answer),
-          (err: unknown) => logger.info("a peer does not answer yet", { peer, err }),
-        );
-      }),
-    );
-    signal.throwIfAborted();
-    const plan = planFounding(self, answers);
-    switch (plan.kind) {
-      case "found":
-        return await process.found(
-          { clusterId, storeId, nodeId: plan.nodeId },
-          initialClusterState(...plan.members),
-        );
-      case "join":
-        return await process.join({ clusterId, storeId, nodeId: plan.nodeId });
-      case "enrol": {
-        const call = { authorization: authorization(), security: process.security(), signal };
-        const nodeId = await enrol(self, plan, { ...call, logger });
-        if (nodeId !== null) {
-          return await process.join({ clusterId, storeId, nodeId });
-        }
-        await sleep(ASK_AGAIN_MS, undefined, { signal });
-        break;
-      }
-      case "refuse":
-        throw new ConfigurationError(plan.reason);
-      case "wait":
-        await sleep(ASK_AGAIN_MS, undefined, { signal });
-        break;
-      default:
-        assertNever(plan);
-    }
   }
 }

@@ -7,8 +7,12 @@ import { parseHostPort } from "../../utils/host-port.ts";
 export function memberHosts(
   { advertisePeerAddress }: { readonly advertisePeerAddress: string | null },
   storage: Pick<Storage, "memberBook">,
+  otherAddresses: readonly string[] = [],
 ): readonly string[] {
-  const addresses = storage.memberBook().members.map(({ address }) => address);
+  const addresses = new Set([
+    ...storage.memberBook().members.map(({ address }) => address),
+    ...otherAddresses,
+  ]);
   return [...(advertisePeerAddress === null ? [] : [advertisePeerAddress]), ...addresses].flatMap(
     (address) => parseHostPort(address)?.host ?? [],
   );

@@ -49,13 +49,9 @@ export class StoredSettings {
     return { ...NO_SETTINGS, ...this.#stored };
   }
 
-  get isEmpty(): boolean {
-    return Object.values(this.#stored).every((value) => value === null);
-  }
-
   async add(given: MemberSettings): Promise<void> {
     this.#stored = merge(this.#stored, given);
-    if (!this.isEmpty) {
+    if (Object.values(this.#stored).some((value) => value !== null)) {
       const contents = { startedWith: this.#startedWith, ...this.#stored };
       await this.#file.store(`${JSON.stringify(contents)}\n`);
     }

@@ -24,6 +24,7 @@ const WRONG: Readonly<Record<string, readonly [string, string][]>> = {
   "data-dir": [["", "needs a value"]],
   "admin-token-file": [["", "needs a value"]],
   "tls-dir": [["", "needs a value"]],
+  "peer-tls": [["on", "one of Off, Prefer, Require"]],
   "listen-client": [
     ["2379", "host:port"],
     ["h:99999", "port from 0 to 65535"],

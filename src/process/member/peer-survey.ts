@@ -1,0 +1,47 @@
+import {
+  askPeerMode,
+  describeVolume,
+  type VolumeCall,
+  type VolumeDescription,
+} from "../../api/admin/describe-volume.ts";
+
+export interface PeerAnswer extends VolumeDescription {
+  /** True if the peer was asked whether it encrypts its own connections, and does not. */
+  readonly sendsPlaintext: boolean;
+}
+
+/**
+ * Asks a peer about its volume, for a new member that has yet to learn whether its cluster uses
+ * TLS. The admin token is sent in plaintext only to a peer that says that it does the same, so a
+ * wrong certificate never makes a new cluster fall back to plaintext.
+ */
+export async function surveyPeer(peer: string, secure: VolumeCall): Promise<PeerAnswer> {
+  const plain = { ...secure, security: { kind: "plaintext" } } as const;
+  const [byTls] = await Promise.allSettled([askPeerMode(peer, secure)]);
+  if (byTls.status === "fulfilled") {
+    // An earlier release names no mode. It sends plaintext, unless it was told to refuse that.
+    const sendsPlaintext =
+      byTls.value === null ? await answers(askPeerMode(peer, plain)) : byTls.value === "Off";
+    return { ...(await describeVolume(peer, secure)), sendsPlaintext };
+  }
+  const [byPlaintext] = await Promise.allSettled([askPeerMode(peer, plain)]);
+  if (byPlaintext.status === "rejected" || (byPlaintext.value ?? "Off") !== "Off") {
+    throw byTls.reason;
+  }
+  return { ...(await describeVolume(peer, plain)), sendsPlaintext: true };
+}
+
+/**
+ * Returns true if a new member must use plaintext. A peer that sends plaintext may have no usable
+ * certificate, and so may the members of its cluster that were not asked. Once a cluster exists,
+ * only its members count.
+ */
+export function needsPlaintext(peers: readonly PeerAnswer[]): boolean {
+  const members = peers.filter(({ cluster }) => cluster !== null);
+  return (members.length > 0 ? members : peers).some(({ sendsPlaintext }) => sendsPlaintext);
+}
+
+async function answers(call: Promise<unknown>): Promise<boolean> {
+  const [result] = await Promise.allSettled([call]);
+  return result.status === "fulfilled";
+}
