@@ -658,11 +658,13 @@ function adopt(facts: Facts, clusterId: string): Step {
   // The operator is taking over a running cluster whose status was lost. The nodes still know how
   // much key history to keep, so these limits are recorded in the status again. That is skipped if
   // the spec sets limits, because a copy of them in the status would stay in force after the user
-  // removes them from the spec. Nodes that have restarted know no limits, so those that were
-  // retained with the volumes apply then.
-  const compaction = isCompactionAsked(cluster.spec)
-    ? undefined
-    : assigned.map(({ historyBounds }) => historyBounds).find(isBounded);
+  // removes them from the spec. It is also skipped if a status was retained with the volumes,
+  // because the nodes may still have the limits from the spec of a deleted resource.
+  const isRetained = facts.observation.retained?.clusterIDs.includes(clusterId) === true;
+  const compaction =
+    isCompactionAsked(cluster.spec) || isRetained
+      ? undefined
+      : assigned.map(({ historyBounds }) => historyBounds).find(isBounded);
   const { abandoned, ...retained } = retainedFor(facts.observation.retained, clusterId);
   const recovered = {
     ...retained,

@@ -15,8 +15,9 @@ async function recreate(world: FakeWorld, meanwhile = (): void => undefined): Pr
   world.delete();
   await settle(world);
   expect(world.cluster).toBeNull();
-  // Nodes that have restarted no longer know their history limits.
-  world.amendStatus = ({ historyBounds: _forgotten, ...answer }) => answer;
+  // The nodes have stored the limits of the last spec, which must not become the defaults.
+  const historyBounds = { maxAgeSeconds: 600, maxRevisions: 0 };
+  world.amendStatus = (answer) => ({ ...answer, historyBounds });
   world.cluster = world.newCluster(spec);
   meanwhile();
   await settle(world);
