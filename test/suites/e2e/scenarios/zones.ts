@@ -4,7 +4,7 @@ import { type ClusterRef, raftCluster, scale, untilCluster, waitReady } from "..
 import { conditionOf } from "../kubernetes.ts";
 import { moveOperatorOff, whileCordoned } from "../machines.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
-import { checkUntouched, podsOf } from "../membership-watch.ts";
+import { podsOf } from "../membership-watch.ts";
 import { checkSpread, zonalCluster } from "../placement.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { Writer } from "../writer.ts";
@@ -130,29 +130,27 @@ const CROWDED_ZONE = zoneScenario(
     });
     const pods = await podsOf(context, cluster);
     const crowded = pods.filter((pod) => pods.some((o) => o !== pod && o.machine === pod.machine));
-    const advice = await step(
-      "a strict constraint restarts only the member that fits",
-      async () => {
-        await kubernetes.apply(zonalCluster(context, cluster, { replicas: 3 }));
-        const left = `still on an older spec: ${crowded.map(({ name }) => name).join(", ")};`;
-        const seen = await untilCluster(context, cluster, "the roll to stop", (now) => {
-          const { message = "" } = conditionOf(now, "Ready") ?? {};
-          const isStalled = conditionOf(now, "Stalled")?.reason === "RestartWouldStrandPod";
-          return isStalled && message.startsWith(left) && now.status?.quorum?.healthyVoters === 3;
-        });
-        const now = await podsOf(context, cluster);
-        check(now.length === 3, `there are ${now.length} pods`);
-        checkUntouched(crowded, now);
-        return /kubectl raft member replace .*/.exec(
-          conditionOf(seen, "Stalled")?.message ?? "",
-        )?.[0];
-      },
-    );
+    await step("a strict constraint restarts every member on its volume", async () => {
+      await kubernetes.apply(zonalCluster(context, cluster, { replicas: 3 }));
+      await waitReady(context, cluster, PATIENCE_MS);
+      const now = await podsOf(context, cluster);
+      check(
+        now.every(({ uid }) => pods.every((old) => old.uid !== uid)),
+        "a pod was not restarted",
+      );
+      await checkSpread(context, cluster, "1+2");
+    });
     await step(
-      "the command in the condition ends the roll, with a member in each zone",
+      "ZonesBalanced names the members, and replacing one puts a member in each zone",
       async () => {
+        const names = crowded.map(({ name }) => name);
+        await untilCluster(context, cluster, "the poor spread to be reported", (seen) => {
+          const { reason, message = "" } = conditionOf(seen, "ZonesBalanced") ?? {};
+          return reason === "MajorityInOneZone" && message.includes(names.join(", "));
+        });
+        const script = `kubectl raft member replace ${names[0]} --yes`;
         await inManualFolder(context, (folder) =>
-          runManual(context, { script: `${advice} --yes`, folder, namespace: cluster.namespace }),
+          runManual(context, { script, folder, namespace: cluster.namespace }),
         );
         await waitReady(context, cluster, PATIENCE_MS);
         await checkSpread(context, cluster, "1+1+1");
