@@ -61,8 +61,8 @@ export async function describeVolume(
 }
 
 /**
- * Asks the member at `address` for its `PeerMode`, without sending the admin token. Returns null for
- * an earlier release, which does not name its mode. Rejects if the member does not respond.
+ * Asks the member at `address` for its `PeerMode`, without sending the admin token. Returns null
+ * for an earlier release, which does not name its mode. Rejects if the member does not respond.
  */
 export async function askPeerMode(address: string, options: VolumeCall): Promise<string | null> {
   try {
