@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import type { raft } from "../gen/proto.js";
+import { raft } from "../gen/proto.js";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 import {
   HISTORY_AGE_SECONDS_MAX,
@@ -60,6 +60,11 @@ export function decodeSettings(request: raft.v1.StatusRequest) {
     replacedClusterId: replacedClusterId || null,
     admittedClusterId: request.admittedClusterId || null,
   };
+}
+
+/** Like `decodeSettings`, for a request that has only the given fields. */
+export function settingsFrom(fields: raft.v1.StatusRequest.$Properties): MemberSettings {
+  return decodeSettings(new raft.v1.StatusRequest(fields));
 }
 
 type Given = { [Name in keyof MemberSettings]: NonNullable<MemberSettings[Name]> };

@@ -89,7 +89,7 @@ export class NodeProcess implements ProcessControl {
   readonly #options: NodeProcessOptions;
   readonly #dependencies: NodeProcessDependencies;
   readonly #storage: RecoverableStorage;
-  readonly #tls: NodeTls;
+  readonly tls: NodeTls;
   readonly #ports: Ports;
   readonly #integrity: Integrity;
   readonly #readiness: Readiness;
@@ -135,7 +135,7 @@ export class NodeProcess implements ProcessControl {
       clock: dependencies.clock,
       condition: () => this.#condition(),
     });
-    this.#tls = createTls(options, { ...dependencies, assigned: () => this.#assigned });
+    this.tls = createTls(options, { ...dependencies, assigned: () => this.#assigned });
     const registry = new Registry();
     this.#nodeMetrics = new NodeMetrics({ registry, clock: dependencies.clock });
     this.#transportMetrics = new TransportMetrics({ registry });
@@ -146,7 +146,7 @@ export class NodeProcess implements ProcessControl {
     const parts: ProcessParts = {
       ...dependencies,
       registry,
-      tls: this.#tls,
+      tls: this.tls,
       assigned: () => this.#assigned,
       running: () => this.running(),
     };
@@ -197,7 +197,7 @@ export class NodeProcess implements ProcessControl {
       // Bootstrap waits in the same queue, so it sees the result of this check.
       this.#identityChanges = this.#restored.check();
       await this.#apply(this.#settings.stored.current);
-      await this.#tls.storeOption();
+      await this.tls.storeOption();
       const addresses = await this.#ports.open();
       this.#clientPort = parseHostPort(addresses.client)?.port ?? null;
       this.#dependencies.crashPoint("after-listen");
@@ -240,7 +240,7 @@ export class NodeProcess implements ProcessControl {
       scaleCommand: this.#settings.scaleCommand,
       historyBounds: this.#settings.history.bounds,
       restartReason: this.#restartReason(),
-      tls: this.#tls.status(),
+      tls: this.tls.status(),
       lastTerm: lastTermOf(this.#storage),
       revision: this.#kv()?.revision() ?? null,
       auth: authStatusOf(this.#kv()?.auth.state, this.#anonymousCalls),
@@ -294,7 +294,7 @@ export class NodeProcess implements ProcessControl {
       claimBytes: (bytes) => this.#storage.claimVolume?.(bytes),
       peerPlaces: (places) => this.#assigned?.transport.setPeerPlaces(places),
       ...this.#settings.effects,
-      tlsPolicy: (policy) => this.#tls.setPolicy(policy),
+      tlsPolicy: (policy) => this.tls.setPolicy(policy),
       abandonedClusterIds: (clusterIds) => abandoned.set(clusterIds),
       checkSchedule: (schedule) => this.#integrity.setSchedule(schedule),
       replacedClusterId: (clusterId) => this.#noteReplaced(clusterId),
@@ -331,15 +331,6 @@ export class NodeProcess implements ProcessControl {
     initial: NonNullable<IdentityAssignment["initial"]>,
   ): Promise<void> {
     await this.#assign(request, { name: "bootstrap", initial });
-  }
-
-  get tls(): NodeTls {
-    return this.#tls;
-  }
-
-  /** True if an operator has sent settings to this member, in this run or an earlier one. */
-  get hasOperator(): boolean {
-    return this.#settings.scaleCommand !== null;
   }
 
   /**
@@ -622,7 +613,7 @@ export class NodeProcess implements ProcessControl {
         abandoned: () => this.#noteReplaced(clusterId),
         authorization: () => adminToken.authorization(),
         accepts: (authorization) => adminToken.accepts(authorization),
-        security: () => this.#tls.outgoing(),
+        security: () => this.tls.outgoing(),
         crashPoint,
         peersChanged: () => void this.#followMembership(),
         repairs: this.#integrity.repairs,

@@ -116,8 +116,8 @@ export function createTls(
 ): NodeTls {
   const { storage, knownPeers, assigned } = parts;
   const asksPeers = knownPeers !== undefined && storage.identity().kind === "unassigned";
-  // Each member may have a certificate for its own name alone, and a new member must reach its peers
-  // before it has their names in its member list.
+  // Each member may have a certificate for its own name alone, and a new member must reach its
+  // peers before it has their names in its member list.
   const others = () => [...(knownPeers ?? []), ...(assigned()?.transport.peerAddresses ?? [])];
   return new NodeTls(
     {

@@ -175,9 +175,11 @@ function warnOfPlaintext(
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
 ): void {
   const timer = clock.every(OPERATOR_WAIT_MS, () => {
-    if (node.hasOperator || !node.tls.isPlaintextByDefault) {
+    const { state, scaleCommand } = node.status();
+    // Every operator sends its scale command, which the node also remembers after a restart.
+    if (scaleCommand !== null || !node.tls.isPlaintextByDefault) {
       timer[Symbol.dispose]();
-    } else if (node.status().state === "running") {
+    } else if (state === "running") {
       timer[Symbol.dispose]();
       logger.warn(PLAINTEXT_WARNING);
     }

@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { decodeSettings, type MemberSettings } from "../../api/member-settings.ts";
-import { raft } from "../../gen/proto.js";
+import { type MemberSettings, settingsFrom } from "../../api/member-settings.ts";
 import { integerAt, isRecord, textAt, valueAt } from "../../utils/json.ts";
 import type { NodeProcessOptions } from "../options.ts";
 import { SettingsFile, type SettingsFileDependencies } from "./settings-file.ts";
@@ -19,12 +18,12 @@ type Stored = Omit<
   | "abandonedClusterIds"
   | "replacedClusterId"
   | "admittedClusterId"
-  // The IP addresses of pods are only true for the moment. With stored ones, a copy of the volume in
-  // another Kubernetes cluster would connect to the original members.
+  // The IP addresses of pods are only true for the moment. With stored ones, a copy of the volume
+  // in another Kubernetes cluster would connect to the original members.
   | "peerPlaces"
 >;
 
-const NO_SETTINGS = decodeSettings(new raft.v1.StatusRequest());
+const NO_SETTINGS = settingsFrom({});
 
 /** Keeps the settings of the operator's `Status` calls on the volume. */
 export class StoredSettings {
@@ -95,13 +94,11 @@ function parseSettings(text: string, startedWith: object): Stored {
     intervalSeconds: numberAt("checkSchedule", "intervalSeconds"),
     bytesPerSecond: numberAt("checkSchedule", "bytesPerSecond"),
   };
-  return decodeSettings(
-    new raft.v1.StatusRequest({
-      scaleCommand: textAt(found, "scaleCommand"),
-      historyBounds: has("history") ? historyBounds : null,
-      historyBoundsAreDefault: valueAt(found, "history", "areDefault") === true,
-      holdPolicy: has("holdPolicy") ? holdPolicy : null,
-      checkSchedule: has("checkSchedule") ? checkSchedule : null,
-    }),
-  );
+  return settingsFrom({
+    scaleCommand: textAt(found, "scaleCommand"),
+    historyBounds: has("history") ? historyBounds : null,
+    historyBoundsAreDefault: valueAt(found, "history", "areDefault") === true,
+    holdPolicy: has("holdPolicy") ? holdPolicy : null,
+    checkSchedule: has("checkSchedule") ? checkSchedule : null,
+  });
 }

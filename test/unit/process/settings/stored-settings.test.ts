@@ -1,17 +1,14 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { decodeSettings } from "../../../../src/api/member-settings.ts";
-import { raft } from "../../../../src/gen/proto.js";
+import { settingsFrom } from "../../../../src/api/member-settings.ts";
 import { parseNodeOptions } from "../../../../src/process/options.ts";
 import { StoredSettings } from "../../../../src/process/settings/stored-settings.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { createTestFolder } from "../../../support/test-folder.ts";
 
-const settingsOf = (request: raft.v1.StatusRequest.$Properties) =>
-  decodeSettings(new raft.v1.StatusRequest(request));
-const NONE = settingsOf({});
-const ALL = settingsOf({
+const NONE = settingsFrom({});
+const ALL = settingsFrom({
   scaleCommand: "kubectl scale",
   historyBounds: { maxAgeSeconds: 3600, maxRevisions: 5000 },
   historyBoundsAreDefault: true,
@@ -38,7 +35,7 @@ it("keeps what the calls for a paused cluster leave out, but no addresses of pod
   const { open, warn } = await prepare();
   await open().add(ALL);
   const peerPlaces = [{ address: "localhost:1", foundAt: "127.0.0.1:1" }];
-  await open().add(settingsOf({ scaleCommand: "other", peerPlaces }));
+  await open().add(settingsFrom({ scaleCommand: "other", peerPlaces }));
 
   expect(open().current).toEqual({ ...ALL, scaleCommand: "other" });
   expect(warn).not.toHaveBeenCalled();
