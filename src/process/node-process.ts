@@ -256,6 +256,11 @@ export class NodeProcess implements ProcessControl {
     };
   }
 
+  /** Every operator sends its scale command, which the node also remembers after a restart. */
+  get runsWithoutOperator(): boolean {
+    return this.#isNodeRunning && this.#settings.scaleCommand === null;
+  }
+
   #kv(): KvStateMachine | null {
     return this.#assigned?.served.kv ?? null;
   }

@@ -175,11 +175,9 @@ function warnOfPlaintext(
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
 ): void {
   const timer = clock.every(OPERATOR_WAIT_MS, () => {
-    const { state, scaleCommand } = node.status();
-    // Every operator sends its scale command, which the node also remembers after a restart.
-    if (scaleCommand !== null || !node.tls.isPlaintextByDefault) {
+    if (!node.tls.isPlaintextByDefault) {
       timer[Symbol.dispose]();
-    } else if (state === "running") {
+    } else if (node.runsWithoutOperator) {
       timer[Symbol.dispose]();
       logger.warn(PLAINTEXT_WARNING);
     }
