@@ -4,7 +4,7 @@ import type { KubeNode, Pod } from "../../../../src/operator/kube-runtime/kube-t
 import { whyStranded } from "../../../../src/operator/kubernetes-host/scheduling.ts";
 
 const LABELS = { app: "demo" };
-/** Like all constraints from before 0.6.0, this one counts the pods that the operator has marked. */
+/** Like all constraints from before 0.6.0, this one also counts marked pods. */
 const STRICT = {
   topologyKey: "zone",
   maxSkew: 1,
