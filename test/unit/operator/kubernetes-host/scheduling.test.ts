@@ -48,12 +48,10 @@ function why({
     },
     status: { conditions: [{ type: "Ready", status: "True" }] },
   })) as unknown as KubeNode[];
-  const pods = places
-    .split(" ")
-    .map((nodeName) => ({
-      metadata: { labels: LABELS },
-      spec: { nodeName, topologySpreadConstraints: isPodOld ? [STRICT] : [] },
-    })) as unknown as Pod[];
+  const pods = places.split(" ").map((nodeName) => ({
+    metadata: { labels: LABELS },
+    spec: { nodeName, topologySpreadConstraints: isPodOld ? [STRICT] : [] },
+  })) as unknown as Pod[];
   const zone = { key: "zone", operator: "In", values: [places.charAt(0)] };
   const terms = [isVolumeFree ? undefined : { nodeSelectorTerms: [{ matchExpressions: [zone] }] }];
   const topologySpreadConstraints = [{ ...STRICT, ...constraint }];
