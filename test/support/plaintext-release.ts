@@ -2,14 +2,13 @@ import {
   checkReleasedHistory,
   NoReleasedBuildError,
   type Release,
+  RELEASES,
 } from "../suites/roll/released-build.ts";
 
 /** This is release 0.6.0, the last one in which only the operator can make members use TLS. */
-export const PLAINTEXT_RELEASE: Release = {
-  commit: "ae8b5adacb303b9a528133ac68ac8c7cd5e08652",
-  formatVersionMax: 18,
-  backups: "timelines",
-};
+export const PLAINTEXT_RELEASE: Release = RELEASES.find(({ commit }) =>
+  commit.startsWith("ae8b5ada"),
+)!;
 
 export const hasPlaintextRelease: boolean = await checkReleasedHistory(PLAINTEXT_RELEASE).then(
   () => true,
