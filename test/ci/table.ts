@@ -122,6 +122,7 @@ export const TEST_FOLDERS: Readonly<Record<string, readonly string[]>> = {
     "mirror/",
     "operator/",
     "samples/",
+    "system/",
     "tenants/",
     "transport/",
   ].map((part) => `integration/${part}`),

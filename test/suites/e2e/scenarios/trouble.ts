@@ -77,7 +77,7 @@ export const RESTART_BESIDE_PENDING = troubleScenario(
     hasWebhook: false,
     suffix: "pending",
     acceptsExcuses: false,
-    // Without the operator, the restarted member has only DNS, which has no record of a Pending pod.
+    // Without the operator, the restarted member has only DNS, which knows no Pending pod.
     rounds: () => [
       [
         { kind: "drain", ordinal: 0 },

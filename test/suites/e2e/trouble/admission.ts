@@ -40,8 +40,8 @@ function changesOf(object: Pod | StatefulSet): Readonly<Record<string, unknown>>
 
 /**
  * Puts the cluster's namespace behind a mutating webhook, as a platform's policy engine would. All
- * Kubernetes nodes get a taint that only the webhook makes the members tolerate. The webhook runs on
- * this machine, so that no event stops it.
+ * Kubernetes nodes get a taint that only the webhook makes the members tolerate. The webhook runs
+ * on this machine, so that no event stops it.
  */
 export async function startAdmission({ kubernetes, cluster }: Stage): Promise<AsyncDisposable> {
   const { namespace } = cluster;

@@ -1,7 +1,7 @@
 import { Random } from "../../../support/random.ts";
 import { seedsFromCommit } from "../../simulator/commit-seeds.ts";
 
-/** Events name members by their ordinals, and Kubernetes nodes by a member whose volume is there. */
+/** Events name members by ordinal, and Kubernetes nodes by a member whose volume is there. */
 export type TroubleEvent =
   | { readonly kind: "deletePods" | "killPods"; readonly ordinals: readonly number[] }
   | { readonly kind: "cordon" | "drain" | "replace"; readonly ordinal: number }
@@ -69,8 +69,8 @@ function mayFollow(round: Round, { kind }: TroubleEvent): boolean {
 }
 
 /**
- * Whether a majority of the voters has intact volumes at every moment. A round begins with a healthy
- * cluster, and a replacement leaves it with one voter fewer for a while.
+ * Whether a majority of the voters has intact volumes at every moment. A round begins with a
+ * healthy cluster, and a replacement leaves it with one voter fewer for a while.
  */
 function keepsMajority(round: Round, replicas: number): boolean {
   const voters = Math.min(replicas, sizeAfter(round, replicas)) - Number(has(round, "replace"));

@@ -17,7 +17,7 @@ import {
   type World,
 } from "./world.ts";
 
-/** This exceeds the five minutes for which a kubelet may delay the restart of a killed container. */
+/** This exceeds the five minutes for which a kubelet may delay the restart of a container. */
 const PATIENCE_MS = 360_000;
 const LOOK_MS = 1500;
 /** A round lasts at least this long after its last event, so that the operator reacts to it. */
