@@ -3,7 +3,7 @@ import {
   type ArchiveStatus,
   type ClusterEvent,
   type EarlierArchive,
-  isSuspended,
+  isSuspensionInEffect,
   type RaftCluster,
   TRIAL_REQUEST,
 } from "../crd/api-types.ts";
@@ -104,7 +104,7 @@ export class ArchiveReconciler implements Reconciler {
       this.#dependencies.events.record(cluster, event);
     }
     await this.#endTrial(cluster, trial, signal);
-    if (suspensionStage(cluster) !== null) {
+    if (isSuspensionInEffect(cluster) && suspensionStage(cluster) !== null) {
       // While the cluster is being suspended (scaled to zero pods), reconcile again soon. This
       // includes the last stage, because only the next reconcile stops the continuous backup's pod.
       return { requeueAfterMs: SUSPENDING_MS };
@@ -123,7 +123,7 @@ export class ArchiveReconciler implements Reconciler {
     cluster: RaftCluster,
     { before, seen }: { readonly before: ArchiveReport; readonly seen: ArchiveReport },
   ): { readonly report: ArchiveReport; readonly events: readonly ClusterEvent[] } {
-    const stage = suspensionStage(cluster);
+    const stage = isSuspensionInEffect(cluster) ? suspensionStage(cluster) : null;
     if (stage !== null && seen.folder === before.folder) {
       const last = judgeLastUploads(cluster, { stage, seen, nowMs: this.#dependencies.nowMs() });
       // While the members are being stopped, the backup pod is expected to lose its connection to
@@ -256,10 +256,8 @@ function withEarlier(
 /**
  * Returns where and how the cluster is backed up, or null until the cluster has an id and an image.
  */
-function targetOf(
-  { metadata, spec, status }: RaftCluster,
-  schedule: Schedule,
-): BackupTarget | null {
+function targetOf(cluster: RaftCluster, schedule: Schedule): BackupTarget | null {
+  const { metadata, spec, status } = cluster;
   const image = spec.image ?? status?.image;
   const clusterID = status?.clusterID;
   if (image === undefined || clusterID === undefined) {
@@ -270,7 +268,8 @@ function targetOf(
     schedule,
     folder: locationIn(destination, folderOf(destination, { ...metadata, clusterID })),
     image,
-    isSuspended: schedule.suspend || isSuspended(spec) || closedAs({ status }) === "target",
+    isSuspended:
+      schedule.suspend || isSuspensionInEffect(cluster) || closedAs({ status }) === "target",
   };
 }
 

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { RaftCluster, ClusterEvent } from "../crd/api-types.ts";
-import { isSuspended } from "../crd/api-types.ts";
+import { isSuspensionInEffect } from "../crd/api-types.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import { HostError } from "../crd/host-error.ts";
 import { toRaftCluster } from "../kubernetes-host/raft-cluster.ts";
@@ -355,7 +355,7 @@ export class BackupReconciler implements Reconciler {
     return cluster === null ||
       image === undefined ||
       clusterID === undefined ||
-      isSuspended(cluster.spec)
+      isSuspensionInEffect(cluster)
       ? null
       : { cluster, image, clusterID };
   }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { BackupScheduleStatus, RaftCluster } from "../crd/api-types.ts";
-import { isSuspended } from "../crd/api-types.ts";
+import { isSuspensionInEffect } from "../crd/api-types.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import { HostError } from "../crd/host-error.ts";
 import { toRaftCluster } from "../kubernetes-host/raft-cluster.ts";
@@ -84,7 +84,7 @@ export class ScheduleReconciler implements Reconciler {
       before: cluster.status.backup,
       backups,
       others,
-      isSuspended: isSuspended(cluster.spec),
+      isSuspended: isSuspensionInEffect(cluster),
       isMirrorTarget: backupsWait(cluster),
       nowMs,
     });

@@ -619,6 +619,17 @@ export function isSuspended({ suspend, replicas }: RaftClusterSpec): boolean {
   return suspend === true || replicas === 0;
 }
 
+/**
+ * Whether the cluster is suspended, and the operator has not postponed that because of deleted
+ * claims. The status shows a postponement as Degraded, which a suspended cluster never is.
+ */
+export function isSuspensionInEffect({ metadata, spec, status }: RaftCluster): boolean {
+  const degraded = status?.conditions?.find(({ type }) => type === "Degraded");
+  const isPostponed =
+    degraded?.status === "True" && degraded.observedGeneration === metadata.generation;
+  return isSuspended(spec) && !isPostponed;
+}
+
 export function hasCertificates({ status }: Pick<RaftCluster, "status">): boolean {
   return status?.tls !== undefined;
 }

@@ -37,15 +37,21 @@ export function deletedClaims({
 
 /**
  * Whether a majority of these voters would still have their data after their pods have stopped.
- * Only a voter that responds counts, because the claim of a silent one may be a new, empty one.
+ * Only a voter that responds counts, because the claim of a silent one may be a new, empty one. It
+ * must also know the newest configuration, or it could wait for the votes of an older one forever.
  */
 export function hasIntactMajority(
   observation: ClusterObservation,
   voters: readonly MemberStatus[],
 ): boolean {
-  const intact = assignedPods(observation).filter(
+  const responding = assignedPods(observation).filter(
+    ({ node }) => node.divergence === undefined && voters.some((voter) => isSelf(node, voter)),
+  );
+  const intact = responding.filter(
     ({ pod, node }) =>
-      node.divergence === undefined &&
+      responding.every(
+        (other) => (other.node.configurationIndex ?? 0) <= (node.configurationIndex ?? 0),
+      ) &&
       !isStoppedByDamage(node) &&
       observation.volumes.some(
         ({ ordinal, terminating }) => ordinal === pod.ordinal && !terminating,
@@ -58,8 +64,15 @@ export function hasIntactMajority(
 /** Returns the names of the pods that keep deleted claims which the cluster cannot spare. */
 export function indispensablePods(facts: OrdinalFacts): readonly string[] {
   const names = deletedClaims(facts).map(({ pod }) => pod.name);
-  const voters = facts.assessment.members.filter(({ role }) => role === "Voter");
-  return names.length > 0 && hasIntactMajority(facts.observation, voters) ? [] : names;
+  const { observation, assessment } = facts;
+  const canSpareThem = (members: readonly MemberStatus[] = []): boolean =>
+    hasIntactMajority(
+      observation,
+      members.filter(({ role }) => role === "Voter"),
+    );
+  // Once the pods have stopped, the operator knows only the voters that the status has recorded.
+  const views = [assessment.members, observation.cluster.status?.members];
+  return names.length > 0 && views.every(canSpareThem) ? [] : names;
 }
 
 /**
@@ -73,7 +86,9 @@ export function withSuspensionPostponed(facts: OrdinalFacts): ClusterObservation
   if (!isSuspended(cluster.spec) || workload?.size === 0 || indispensablePods(facts).length === 0) {
     return null;
   }
-  const replicas = cluster.spec.replicas || Math.max(1, assessment.quorum.voters);
+  // `replicas: 0` names no size. A replacement passes through two voters, and must not end there.
+  const { voters } = assessment.quorum;
+  const replicas = cluster.spec.replicas || (voters > 1 ? Math.max(3, voters) : 1);
   const spec = { ...cluster.spec, suspend: false, replicas };
   return { ...observation, cluster: { ...cluster, spec } };
 }

@@ -1,4 +1,4 @@
-import { FINALIZER, isSuspended, type RaftCluster } from "../crd/api-types.ts";
+import { FINALIZER, isSuspensionInEffect, type RaftCluster } from "../crd/api-types.ts";
 import { hasCustomMachine, onlyForKeys } from "../crd/custom-machine.ts";
 import type { MirrorObstacle } from "../crd/reasons.ts";
 import { originalOf } from "../crd/record.ts";
@@ -48,7 +48,7 @@ function judgeCluster(mirror: RaftMirror, cluster: RaftCluster): TargetVerdict {
     status: { clusterID, conditions = [], image: usualImage } = {},
   } = cluster;
   const name = `RaftCluster ${metadata.name}`;
-  if (isSuspended(spec)) {
+  if (isSuspensionInEffect(cluster)) {
     return blocked(
       "ClusterSuspended",
       `${name} is suspended: the mirror continues when the cluster is resumed`,

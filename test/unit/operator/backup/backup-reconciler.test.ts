@@ -68,6 +68,25 @@ describe("a RaftBackup", () => {
     );
   });
 
+  it("backs up a cluster whose suspension is postponed", async () => {
+    const world = await BackupWorld.start();
+    world.server.change("raftclusters", "demo", { spec: { suspend: true } });
+    const degraded = {
+      type: "Degraded",
+      status: "True",
+      reason: "ClaimDeleted",
+      message: "the claim data-demo-0 is being deleted",
+      observedGeneration: 2,
+      lastTransitionTime: "2026-01-01T00:00:00Z",
+    };
+    const status = { clusterID: "id-1", image: "node:1", conditions: [degraded] };
+    world.server.change("raftclusters", "demo", { status }, "status");
+    world.create("one");
+    await world.backup("one");
+
+    expect(world.job("one").kind).toBe("Job");
+  });
+
   it("gives the Job credentials as variables only, and no right to the API", async () => {
     const world = await BackupWorld.start();
     world.create("one", { keep: 3 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { warningsOf } from "../../../../src/cli/raftctl/status/findings.ts";
+import { isSuspensionInEffect } from "../../../../src/operator/crd/api-types.ts";
 import type { FakeWorld } from "./fake-world.ts";
 import { ReplacementWorld } from "./replacement-world.ts";
 import { expectReady, scale, settle, startCluster, uids, voterOrdinals } from "./scaling-world.ts";
@@ -68,6 +69,7 @@ describe("a deleted claim", () => {
     expect(uids(world)).toEqual(before);
     expect(world.condition("Ready")).toBe("False/ClaimDeleted");
     expect(world.condition("Available")).toBe("True/QuorumHealthy");
+    expect(isSuspensionInEffect(world.current())).toBe(false);
 
     // The new claim of demo-0 is not being deleted, but it has no data yet.
     world.loseVolume(0);
@@ -78,9 +80,28 @@ describe("a deleted claim", () => {
     world.starting.clear();
     await settle(world);
     expect(world.current().status?.phase).toBe("Suspended");
+    expect(isSuspensionInEffect(world.current())).toBe(true);
     world.setField({ suspend: false, replicas: 3 });
     await settle(world);
     expectReady(world, [0, 1, 2]);
+  });
+
+  it("finishes and records a replacement before a postponed suspension", async () => {
+    const world = await ReplacementWorld.start({});
+    world.deleteClaims([1, 2]);
+    world.setField({ replicas: 0 });
+    await settle(world);
+
+    world.request(3);
+    await settle(world);
+
+    const { phase, members = [] } = world.current().status ?? {};
+    expect(phase).toBe("Suspended");
+    expect(members.map(({ nodeID, role }) => `${role} ${nodeID}`)).toEqual([
+      "Voter 1",
+      "Voter 2",
+      "Voter 4",
+    ]);
   });
 
   it("stops scaling in before the intact majority is lost", async () => {
