@@ -139,8 +139,11 @@ export class CertificateFolder {
       this.#logger.warn(`${part} not loaded`, { path, error: problem });
     }
     this.#problem = problem;
-    const usable = own instanceof Error ? this.#current : own;
-    if (usable !== null) {
+    const usable = own instanceof Error || own === null ? this.#current : own;
+    // An empty folder, as after the deletion of its Secret, leaves everything as it is.
+    const isEmpty =
+      own === null && !(clients instanceof Error) && clients.clientAuthorities === null;
+    if (usable !== null && !isEmpty) {
       this.#adopt({ ...usable, ...(clients instanceof Error ? this.#lastClientTrust() : clients) });
     }
   }

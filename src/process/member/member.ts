@@ -248,6 +248,12 @@ export async function startMember(options: MemberOptions): Promise<Member> {
     if (process.tls.isPlaintextByDefault) {
       warn(PLAINTEXT_WARNING);
     }
+    const outgoing = process.tls.outgoing();
+    if (outgoing.kind === "impossible") {
+      warn(
+        `this member cannot reach its peers, because ${outgoing.reason}; give it a tls-dir with valid files, or set peer-tls=Off to return to plaintext`,
+      );
+    }
     return member;
   } catch (error) {
     await member.close().catch(() => undefined);

@@ -197,3 +197,14 @@ fullOnly?.it.skipIf(!hasPlaintextRelease).each(["127.0.0.1", "127.0.0.9"])(
     expect(warn.mock.calls.filter(([message]) => message === PLAINTEXT_WARNING)).toHaveLength(2);
   },
 );
+
+it("warns if a member of an encrypted cluster restarts without its tls-dir", async () => {
+  const { start, optionsOf, warn } = await prepare();
+  await (await start(0, [0])).close();
+  const options = optionsOf(0, [0]);
+  const { "tls-dir": _removed, ...nodeOptions } = options.nodeOptions;
+
+  await startWith({ ...options, nodeOptions, logger: { ...SILENT_LOGGER, warn } });
+
+  expect(warn).toHaveBeenCalledWith(expect.stringMatching(/cannot reach its peers.*peer-tls=Off/));
+});

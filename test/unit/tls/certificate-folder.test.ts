@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { connect } from "node:tls";
@@ -92,5 +92,20 @@ it("drops a client CA while the key is unusable", async () => {
   write("tls.key", "damaged");
   write("client-ca.crt", other.certificate);
 
+  expect(folder.current()).toMatchObject({ ...pair, clientAuthorities: other.certificate });
+});
+
+it("drops a client CA while the certificate is missing, but not for an empty folder", async () => {
+  const { path, pair, folder, write } = await createFolder();
+  const other = await TestCa.create("other clients");
+  const before = folder.current();
+
+  for (const name of ["tls.crt", "tls.key", "ca.crt", "client-ca.crt"]) {
+    rmSync(join(path, name));
+  }
+  write("unrelated", "");
+  expect(folder.current()).toBe(before);
+
+  write("client-ca.crt", other.certificate);
   expect(folder.current()).toMatchObject({ ...pair, clientAuthorities: other.certificate });
 });
