@@ -21,6 +21,7 @@ import {
 } from "../model/history-holds.ts";
 import { AUTH_MODES, type AuthMode } from "../state-machine/kv/commands/auth-change.ts";
 import type { CreateStateMachine, StateMachineCore } from "../state-machine/types.ts";
+import { PEER_MODES } from "../tls/policy.ts";
 import { CONNECTIONS_MAX_DEFAULT } from "../utils/connection-limit.ts";
 import { MEMORY_LIMIT_MIB_MIN } from "./memory/memory-plan.ts";
 import {
@@ -89,10 +90,10 @@ export function declareOptions(option: DeclareOption) {
     }),
     peerTls: option({
       name: "peer-tls",
-      placeholder: "Off|Prefer|Require",
+      placeholder: PEER_MODES.join("|"),
       default: "",
       help: "without the operator: Prefer encrypts this member's connections to the others, and Require also refuses plaintext on its peer and admin ports; default: the mode that was last set, else Off, but a new embedded member with tls-dir uses Prefer unless its peers send plaintext",
-      parse: optional(oneOf("Off", "Prefer", "Require")),
+      parse: optional(oneOf(...PEER_MODES)),
     }),
     listen: {
       client: option({

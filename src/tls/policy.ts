@@ -20,7 +20,7 @@ export interface TlsPolicy {
 
 export const CLIENT_MODES: readonly ClientMode[] = ["Off", "Allow", "Require"];
 export const CLIENT_CERTIFICATES: readonly ClientCertificates[] = ["None", "Optional", "Require"];
-export const PEER_MODES: readonly PeerMode[] = ["Off", "Prefer", "Require"];
+export const PEER_MODES: readonly [PeerMode, ...PeerMode[]] = ["Off", "Prefer", "Require"];
 
 /**
  * The gRPC trailer in which the peer port names its `PeerMode` when it refuses a call without the

@@ -185,7 +185,7 @@ class Http2PeerCall implements PeerCall, ClientStreamListener {
     socket.once("connect", () => {
       // Each address is tried with a new handle, which does not inherit this setting.
       socket.setNoDelay(true);
-      // A socket that has closed no longer knows its address.
+      // The address is copied here, because a closed socket does not report it.
       this.remoteHost = socket.remoteAddress ?? null;
     });
     this.#stream = new ClientStream(

@@ -10,7 +10,7 @@ const PATIENCE_MS = 250;
 /**
  * If a connection attempt has stopped waiting for DNS, its place in the queue and a late result are
  * kept this long for the next attempt. This is longer than the pause between two attempts. An older
- * result may point to an address that the peer's pod no longer has.
+ * result may point to an address that belongs to another pod.
  */
 const KEPT_MS = 10_000;
 

@@ -264,11 +264,15 @@ export class KubernetesHost implements Host {
         claims,
       };
       const found = await this.#kubernetesNodes.whyStranded(restart, signal);
-      const replace = found?.isCuredByNewVolume
+      if (found === null) {
+        result.push(one);
+        continue;
+      }
+      const replace = found.isCuredByNewVolume
         ? `, or give the member a new volume with ${one.rescue.replace}`
         : "";
       const advice = replace + differenceClause(pod, template);
-      result.push(found === null ? one : { ...one, whyStrandedByRestart: found.why + advice });
+      result.push({ ...one, whyStrandedByRestart: found.why + advice });
     }
     return result;
   }

@@ -1,8 +1,7 @@
-import { spawn } from "node:child_process";
-import type { ChildProcess } from "node:child_process";
 import type { OperationStatus } from "../../../src/operator/crd/api-types.ts";
 import { podDisruptionBudgetName, selectorText } from "../../../src/operator/crd/names.ts";
 import type { ClusterRef } from "./clients.ts";
+import { KubectlWatch } from "./kubectl-watch.ts";
 import type { PodObject } from "./kubernetes.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
 import type { SeenConfiguration } from "./writer.ts";
@@ -12,36 +11,30 @@ import type { SeenConfiguration } from "./writer.ts";
  * PodDisruptionBudget, in order.
  */
 export class MembershipWatch {
-  readonly #kubernetes: ScenarioContext["kubernetes"];
-  readonly #children = new Set<ChildProcess>();
+  readonly #watches: readonly KubectlWatch[];
   readonly #operations: (OperationStatus | null)[] = [];
   readonly #budgets: number[] = [];
-  #stopped = false;
 
-  constructor({ kubernetes }: ScenarioContext, cluster: ClusterRef) {
-    this.#kubernetes = kubernetes;
-    this.#follow(["raftcluster", cluster.name, "--namespace", cluster.namespace], {
+  constructor({ kubernetes }: ScenarioContext, { name, namespace }: ClusterRef) {
+    const operations = {
+      args: ["raftcluster", name, "--namespace", namespace],
       template: "{.status.operation}",
-      see: (text) =>
-        this.#operations.push(text === "" ? null : (JSON.parse(text) as OperationStatus)),
-    });
-    this.#follow(
-      [
-        "poddisruptionbudget",
-        podDisruptionBudgetName(cluster.name),
-        "--namespace",
-        cluster.namespace,
-      ],
-      {
-        template: "{.spec.minAvailable}",
-        see: (text) => {
-          const value = Number(text);
-          if (text !== "" && this.#budgets.at(-1) !== value) {
-            this.#budgets.push(value);
-          }
-        },
-      },
-    );
+    };
+    const budgets = {
+      args: ["poddisruptionbudget", podDisruptionBudgetName(name), "--namespace", namespace],
+      template: "{.spec.minAvailable}",
+    };
+    this.#watches = [
+      new KubectlWatch(kubernetes, operations, (text) => {
+        this.#operations.push(text === "" ? null : (JSON.parse(text) as OperationStatus));
+      }),
+      new KubectlWatch(kubernetes, budgets, (text) => {
+        const value = Number(text);
+        if (text !== "" && this.#budgets.at(-1) !== value) {
+          this.#budgets.push(value);
+        }
+      }),
+    ];
   }
 
   /** All values of `minAvailable`, in order. */
@@ -62,9 +55,8 @@ export class MembershipWatch {
   }
 
   stop(): void {
-    this.#stopped = true;
-    for (const child of this.#children) {
-      child.kill();
+    for (const watch of this.#watches) {
+      watch[Symbol.dispose]();
     }
   }
 
@@ -79,34 +71,6 @@ export class MembershipWatch {
         `status.operation went from ${JSON.stringify(before)} to ${JSON.stringify(operation)} without an end`,
       );
     }
-  }
-
-  /** A watch ends after some minutes by itself. */
-  #follow(
-    what: readonly string[],
-    reader: { readonly template: string; readonly see: (text: string) => void },
-  ): void {
-    const { program, environment } = this.#kubernetes.command;
-    const child = spawn(
-      program,
-      ["get", ...what, "--watch", "-o", `jsonpath=${reader.template}{"\\n"}`],
-      { stdio: ["ignore", "pipe", "ignore"], env: { ...process.env, ...environment } },
-    );
-    this.#children.add(child);
-    let rest = "";
-    child.stdout.setEncoding("utf8").on("data", (text: string) => {
-      const lines = (rest + text).split("\n");
-      rest = lines.pop() ?? "";
-      for (const line of lines) {
-        reader.see(line);
-      }
-    });
-    child.on("close", () => {
-      this.#children.delete(child);
-      if (!this.#stopped) {
-        setTimeout(() => this.#follow(what, reader), 500).unref();
-      }
-    });
   }
 }
 
