@@ -174,7 +174,11 @@ function hasTimedOut(view: MembershipView, operation: AddMemberOperation): boole
 function mayNewVolumeHelp(view: MembershipView, { ordinal, storeID }: AddMemberOperation): boolean {
   const claim = view.volumeAt(ordinal)?.claim;
   const { storageClassName = claim?.storageClassName } = view.spec.storage;
-  const hasOtherClass = claim?.isUnused === true && claim.storageClassName !== storageClassName;
+  // If admission has chosen the class, the next claim would get it too.
+  const hasOtherClass =
+    claim?.isUnused === true &&
+    claim.isFromTemplate !== true &&
+    claim.storageClassName !== storageClassName;
   const hasVanished = storeID !== undefined && view.nodeAt(ordinal) === null;
   return (hasVanished || hasOtherClass) && view.voters.every((voter) => voter.ordinal < ordinal);
 }

@@ -23,7 +23,8 @@ export class FormatLimit {
     this.#file = new SettingsFile(join(options.dataDir, FILE_NAME), dependencies);
     this.#ofOption = options.maxFormatVersion;
     this.#logger = dependencies.logger;
-    this.#given = this.#file.read(parseLimit) ?? 0;
+    // A new format cannot be undone, so an unknown limit allows none until the operator calls.
+    this.#given = this.#file.read(parseLimit, FORMAT_VERSION_FIRST) ?? 0;
   }
 
   get version(): number {

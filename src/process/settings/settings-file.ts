@@ -30,19 +30,24 @@ export class SettingsFile {
     this.#dependencies = dependencies;
   }
 
-  /** Returns null if the file is missing or unreadable, or if `parse` throws. */
-  read<Value>(parse: (text: string) => Value): Value | null {
+  /**
+   * Returns null if the file is missing, or if `parse` throws. Returns `ifUnreadable` for an error
+   * of the file system, which says nothing about the settings.
+   */
+  read<Value>(parse: (text: string) => Value, ifUnreadable: Value | null = null): Value | null {
+    let text: string | null = null;
     try {
-      const text = readFileSync(this.#path, "utf8");
+      text = readFileSync(this.#path, "utf8");
       const value = parse(text);
       this.#text = text;
       return value;
     } catch (error) {
-      if (errorCode(error) !== "ENOENT") {
-        const fields = { path: this.#path, error: errorText(error) };
-        this.#dependencies.logger.warn("stored settings are ignored", fields);
+      if (errorCode(error) === "ENOENT") {
+        return null;
       }
-      return null;
+      const fields = { path: this.#path, error: errorText(error) };
+      this.#dependencies.logger.warn("stored settings are ignored", fields);
+      return text === null ? ifUnreadable : null;
     }
   }
 
