@@ -10,6 +10,7 @@ import {
 } from "../state-machine/kv/commands/command.ts";
 import type { KvCommand, KvResult } from "../state-machine/kv/commands/operations.ts";
 import type { Clock } from "../utils/clock.ts";
+import { withClosedReasons } from "./keyspaces/closed-calls.ts";
 import { stepDeadline } from "./limits/step-limit.ts";
 import type { ServedNode } from "./served-node.ts";
 import type { AuditedWrite, CallTrace } from "../model/call-trace.ts";
@@ -56,6 +57,8 @@ export async function proposeCommand(
   dependencies: {
     readonly node: Pick<ServedNode, "propose" | "position">;
     readonly headers: ResponseHeaders;
+    /** With the machine, a refusal for a closed tenant also says why that tenant is closed. */
+    readonly machine?: Pick<StorageDependencies["machine"], "auth">;
   },
 ): Promise<ProposedCommand> {
   const { node, headers } = dependencies;
@@ -77,7 +80,9 @@ export async function proposeCommand(
   }
   trace?.enter("other");
   if (outcome.result.kind === "rejected") {
-    throw rejectionError(outcome.result.code, outcome.result.message);
+    const error = rejectionError(outcome.result.code, outcome.result.message);
+    const auth = dependencies.machine?.auth.state;
+    throw auth === undefined ? error : withClosedReasons(error, command, auth);
   }
   audited?.(outcome.result.result);
   const result = decodeKvResult(outcome.result.result);

@@ -41,7 +41,11 @@ export type EtcdFailure =
   | { readonly kind: "notCaughtUp"; readonly call: FailedCall }
   /** All calls succeeded, but the snapshot that the member sent is incomplete or damaged. */
   | { readonly kind: "unusableSnapshot"; readonly endpoint: string; readonly details: string }
-  | { readonly kind: "closedTenant"; readonly tenant: string }
+  | {
+      readonly kind: "closedTenant";
+      readonly tenant: string;
+      readonly error?: CallError | undefined;
+    }
   /** A long read has failed everywhere. `failure` is null for a member that was not reached. */
   | {
       readonly kind: "everyMember";

@@ -15812,6 +15812,9 @@ export namespace raft {
             /** TenantStatus closedAs. */
             closedAs: string;
 
+            /** TenantStatus closedReasons. */
+            closedReasons: string[];
+
             /**
              * Encodes the specified TenantStatus message. Does not implicitly {@link raft.v1.TenantStatus.verify|verify} messages.
              * @param message TenantStatus message or plain object to encode
@@ -15850,6 +15853,9 @@ export namespace raft {
 
                 /** TenantStatus closedAs */
                 closedAs?: (string|null);
+
+                /** TenantStatus closedReasons */
+                closedReasons?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -18002,6 +18008,9 @@ export namespace raft {
             /** DescribeSpaceResponse earlierClusterIds. */
             earlierClusterIds: number[];
 
+            /** DescribeSpaceResponse identity. */
+            identity: string;
+
             /**
              * Encodes the specified DescribeSpaceResponse message. Does not implicitly {@link raft.v1.DescribeSpaceResponse.verify|verify} messages.
              * @param message DescribeSpaceResponse message or plain object to encode
@@ -18082,6 +18091,9 @@ export namespace raft {
 
                 /** DescribeSpaceResponse earlierClusterIds */
                 earlierClusterIds?: (number[]|null);
+
+                /** DescribeSpaceResponse identity */
+                identity?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -39008,6 +39008,7 @@ export const raft = $root.raft = (() => {
              * @property {number|null} [storedBytes] TenantStatus storedBytes
              * @property {boolean|null} [isCounted] TenantStatus isCounted
              * @property {string|null} [closedAs] TenantStatus closedAs
+             * @property {Array.<string>|null} [closedReasons] TenantStatus closedReasons
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -39033,6 +39034,7 @@ export const raft = $root.raft = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const TenantStatus = function (properties) {
+                this.closedReasons = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -39080,6 +39082,14 @@ export const raft = $root.raft = (() => {
             TenantStatus.prototype.closedAs = "";
 
             /**
+             * TenantStatus closedReasons.
+             * @member {Array.<string>} closedReasons
+             * @memberof raft.v1.TenantStatus
+             * @instance
+             */
+            TenantStatus.prototype.closedReasons = $util.emptyArray;
+
+            /**
              * Encodes the specified TenantStatus message. Does not implicitly {@link raft.v1.TenantStatus.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.TenantStatus
@@ -39105,6 +39115,9 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.isCounted);
                 if (message.closedAs != null && $Object.hasOwnProperty.call(message, "closedAs") && message.closedAs !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.closedAs);
+                if (message.closedReasons != null && message.closedReasons.length)
+                    for (let i = 0; i < message.closedReasons.length; ++i)
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.closedReasons[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -39192,6 +39205,14 @@ export const raft = $root.raft = (() => {
                                 message.closedAs = value;
                             else
                                 delete message.closedAs;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.closedReasons && message.closedReasons.length))
+                                message.closedReasons = [];
+                            message.closedReasons.push(reader.stringVerify());
                             continue;
                         }
                     }
@@ -44345,6 +44366,7 @@ export const raft = $root.raft = (() => {
              * @property {number|null} [spareBytes] DescribeSpaceResponse spareBytes
              * @property {boolean|null} [isClusterClosed] DescribeSpaceResponse isClusterClosed
              * @property {Array.<number>|null} [earlierClusterIds] DescribeSpaceResponse earlierClusterIds
+             * @property {string|null} [identity] DescribeSpaceResponse identity
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -44530,6 +44552,14 @@ export const raft = $root.raft = (() => {
             DescribeSpaceResponse.prototype.earlierClusterIds = $util.emptyArray;
 
             /**
+             * DescribeSpaceResponse identity.
+             * @member {string} identity
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.identity = "";
+
+            /**
              * Encodes the specified DescribeSpaceResponse message. Does not implicitly {@link raft.v1.DescribeSpaceResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.DescribeSpaceResponse
@@ -44583,6 +44613,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 18, wireType 0 =*/144).bool(message.isClusterClosed);
                 if (message.earlierClusterIds != null && message.earlierClusterIds.length)
                     writer.uint32(/* id 19, wireType 2 =*/154).uint64s(message.earlierClusterIds);
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity") && message.identity !== "")
+                    writer.uint32(/* id 20, wireType 2 =*/162).string(message.identity);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -44801,6 +44833,15 @@ export const raft = $root.raft = (() => {
                             if (!(message.earlierClusterIds && message.earlierClusterIds.length))
                                 message.earlierClusterIds = [];
                             message.earlierClusterIds.push(reader.uint64());
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.identity = value;
+                            else
+                                delete message.identity;
                             continue;
                         }
                     }

@@ -77,7 +77,7 @@ export class PrefixPlan {
       }
       if (refusal?.details === KEYSPACE_CLOSED.message) {
         throw new KeyRestoreError(
-          "these keys are closed by a mirror or by an unfinished restore: finish or cancel that first",
+          "these keys are closed by a mirror or by an unfinished restore, or their tenant is suspended: tenant list names each reason and how to end it",
           "refused",
         );
       }

@@ -8,6 +8,7 @@ import { EtcdError } from "../etcd-client/etcd-error.ts";
 import { KV, LEASE, MAINTENANCE } from "../gen/methods.ts";
 import { type etcdserverpb as pb, mvccpb } from "../gen/proto.js";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
+import type { CallError } from "../grpc/unary-client.ts";
 import type { ClientMethod } from "../grpc/unary-client.ts";
 import { CLOSED_KEYSPACE_HEADER } from "../model/keyspaces.ts";
 import type { TenantState } from "../snapshot-files/tenant-snapshot.ts";
@@ -179,7 +180,7 @@ export class TenantClient implements Disposable {
       .trailersOf(KV.Range, { key: ALL.key, countOnly: true }, limit)
       .catch((error: unknown) => {
         const call = failedCall(error);
-        throw call?.problem.kind === "closed" ? closedTenant(name, { cause: call.error }) : error;
+        throw call?.problem.kind === "closed" ? closedTenant(name, call.error) : error;
       });
     const [prefix] = trailers.get(TENANT_HEADER);
     if (typeof prefix !== "string") {
@@ -380,8 +381,8 @@ export async function* recordPages(
   }
 }
 
-export function closedTenant(tenant: string, options?: ErrorOptions): EtcdError {
-  return new EtcdError({ kind: "closedTenant", tenant }, options);
+export function closedTenant(tenant: string, error?: CallError): EtcdError {
+  return new EtcdError({ kind: "closedTenant", tenant, error }, { cause: error });
 }
 
 async function inGroups<Item>(

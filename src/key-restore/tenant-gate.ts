@@ -1,8 +1,14 @@
 import { SPACES } from "../gen/methods.ts";
 import { toKeyspaceFacts } from "../api/keyspaces/keyspace-messages.ts";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
-import { isSuspension } from "../model/keyspaces.ts";
-import { isBeingRestored, RESTORE_PLAN } from "../model/restore-gate.ts";
+import {
+  type ClosedReason,
+  closureOf,
+  entriesFor,
+  storedClosure,
+  withReason,
+} from "../model/closure.ts";
+import { isBeingRestored } from "../model/restore-gate.ts";
 import {
   type CopyContents,
   NO_CONTENTS,
@@ -12,7 +18,7 @@ import {
 } from "../model/keyspaces.ts";
 import { applyToKeyspace } from "../etcd-client/keyspace-port.ts";
 import { closedTenant, type TenantClient } from "./tenant-client.ts";
-import { unless } from "../etcd-client/call-failure.ts";
+import { failedCall, unless } from "../etcd-client/call-failure.ts";
 import { KeyRestoreError } from "./restore-error.ts";
 
 /**
@@ -53,17 +59,24 @@ export class TenantGate {
       return null;
     }
     const found = await describe(tenant.prefix);
-    if (isSuspension(found.gate)) {
-      const advice = "remove suspend from its entry in spec.auth.tenants first";
-      throw new KeyRestoreError(`${tenant.name} is suspended: ${advice}`, "refused");
+    const { reasons } = closureOf(found.gate);
+    if (whole.gate.state === "open" && reasons.includes("incomplete")) {
+      // An unfinished restore can always be finished, and the other reasons then stay.
+      return new TenantGate(tenant, found);
     }
-    const { state } = whole.gate.state === "open" ? found.gate : whole.gate;
-    if (whole.gate.state !== "open" || (state !== "open" && !isBeingRestored(found.gate))) {
+    const ofMirror = [...closureOf(whole.gate).reasons, ...reasons].find(
+      (reason) => reason === "fenced" || reason === "copying",
+    );
+    if (ofMirror !== undefined) {
       const advice =
-        state === "fenced"
+        ofMirror === "fenced"
           ? "restore it in the cluster to which it has moved"
           : "restore it at the mirror's source, or promote the mirror first";
       throw new KeyRestoreError(`a mirror has closed ${tenant.name}: ${advice}`, "refused");
+    }
+    if (reasons.includes("suspended")) {
+      const advice = "remove suspend from its entry in spec.auth.tenants first";
+      throw new KeyRestoreError(`${tenant.name} is suspended: ${advice}`, "refused");
     }
     return new TenantGate(tenant, found);
   }
@@ -73,13 +86,23 @@ export class TenantGate {
     return this.#mayBeClosed;
   }
 
+  /** The reasons for which the tenant stays closed after the restore. */
+  get otherReasons(): readonly ClosedReason[] {
+    return withReason(closureOf(this.found.gate), "incomplete", false).reasons;
+  }
+
   /** Closes the tenant, unless an interrupted restore has left it closed. */
   async close(): Promise<void> {
     if (!this.#mayBeClosed) {
       this.#mayBeClosed = true;
-      const plan = `${RESTORE_PLAN}${this.found.gate.plan}`;
+      const { plan } = storedClosure(withReason(closureOf(this.found.gate), "incomplete", true));
       const request = { ...this.#position, copiesUsers: false, plan };
-      await this.#apply({ type: "closeSpace", state: "target", ...request });
+      try {
+        await this.#apply({ type: "closeSpace", state: "target", ...request });
+      } catch (error) {
+        this.#mayBeClosed = failedCall(error)?.outcome !== "refused";
+        throw error;
+      }
       this.#position.attempt += 1;
     }
     this.#tenant.enterClosed();
@@ -91,18 +114,26 @@ export class TenantGate {
     this.#position.step += 1;
   }
 
-  /** Opens the tenant, hides the steps of the copy from it, and returns the cluster's revision. */
+  /** Ends the restore, hides its steps from the tenant, and returns the cluster's revision. */
   async open(): Promise<number> {
-    // The mirror that once moved this tenant here may still run, and must find its plan again.
-    const { gate } = this.found;
-    const plan = gate.plan.slice(isBeingRestored(gate) ? RESTORE_PLAN.length : 0);
-    const request = { ...this.#position, hidesHistory: true, plan };
-    return await this.#apply({ type: "openSpace", revision: 0, ...request });
+    const [first, second] = entriesFor(
+      { ...this.#position, state: "target" },
+      withReason(closureOf(this.found.gate), "incomplete", false),
+      { hidesHistory: true },
+    );
+    const revision = await this.#apply(first);
+    if (second !== undefined) {
+      await this.#send(second);
+    }
+    return revision;
+  }
+
+  async #send(command: KeyspaceCommand): Promise<number | null> {
+    return await applyToKeyspace({ call: this.#tenant.callAsOwner.bind(this.#tenant) }, command);
   }
 
   async #apply(command: KeyspaceCommand): Promise<number> {
-    const call = this.#tenant.callAsOwner.bind(this.#tenant);
-    const revision = await applyToKeyspace({ call }, command);
+    const revision = await this.#send(command);
     if (revision === null) {
       throw new KeyRestoreError(
         `another command has changed ${this.#tenant.name} meanwhile: wait until it has ended`,

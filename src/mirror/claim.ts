@@ -1,8 +1,9 @@
 /** Decides whether a mirror may write to its target, and with which plan. It changes nothing. */
 import { isDeepStrictEqual } from "node:util";
+import { isClosedFor } from "../model/closure.ts";
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { AUTH_MODES } from "../state-machine/kv/commands/auth-change.ts";
-import { describeGate } from "./fences.ts";
+import { checkIdentity, describeGate } from "./fences.ts";
 import { fencePlanOf, hasSource, type MirrorPlan, mirrorPlanOf, withOutcome } from "./plans.ts";
 import type { Source, Target } from "./ports.ts";
 import { MirrorProblem } from "./problems.ts";
@@ -33,6 +34,7 @@ export async function claimTarget(parts: ClaimParts): Promise<Claim> {
     guardId,
     source: source.id,
     sourceText: source.text,
+    target: { clusterId: facts.clusterId, space: facts.space },
     control: control.kind,
     whyNotFence: control.kind === "none" ? control.why : null,
   };
@@ -42,7 +44,11 @@ export async function claimTarget(parts: ClaimParts): Promise<Claim> {
     throw new MirrorProblem("TargetBusy", `${other} has closed the target`);
   }
   if (found !== null && isDeepStrictEqual(found.source, source.id)) {
-    const plan = { ...withoutInterrupted(found, guardId), ...described };
+    if (ofSource !== null) {
+      checkIdentity(found, ofSource);
+    }
+    const sourceIdentity = found.sourceIdentity ?? ofSource?.identity;
+    const plan = { ...withoutInterrupted(found, guardId), ...described, sourceIdentity };
     return { plan, copiesUsers, position: null };
   }
   if (source.hasUsers && !copiesUsers && (await source.users()).some(isTenantRow)) {
@@ -61,6 +67,7 @@ export async function claimTarget(parts: ClaimParts): Promise<Claim> {
     name,
     mark: parts.newMark,
     ...described,
+    sourceIdentity: ofSource?.identity,
     sourceAttempt: ofSource?.gate.attempt ?? 0,
     wasOpen: found?.wasOpen ?? facts.gate.state === "open",
     hasFenced: false,
@@ -124,7 +131,7 @@ async function checkEmpty(
 }
 
 function cautionOf({ gate }: KeyspaceFacts): string {
-  if (gate.state === "fenced") {
+  if (isClosedFor(gate, "fenced")) {
     return ". It is fenced, and may have writes that the source lacks: save it, and then empty it with `reopen --discard`";
   }
   return mirrorPlanOf(gate) === null
@@ -156,14 +163,19 @@ function reversalOf(target: KeyspaceFacts, source: KeyspaceFacts): Pick<Claim, "
   if (earlier?.stage.kind !== "promoted" || earlier.stage.mode !== "planned") {
     return null;
   }
+  const { position, hidesHistory } = earlier.stage;
+  const { attempt, closedAt } = target.gate;
+  // A suspension counts as an attempt too, but the tenant then keeps the revision of its closing.
+  const hasStayedClosed =
+    attempt === earlier.sourceAttempt ||
+    (target.space !== WHOLE_KEYSPACE && attempt > earlier.sourceAttempt && closedAt <= position);
   const isUnchanged =
     hasSource(earlier, target) &&
     fencePlanOf(target.gate)?.mark === earlier.mark &&
-    target.gate.attempt === earlier.sourceAttempt;
+    hasStayedClosed;
   if (!isUnchanged) {
     return null;
   }
-  const { position, hidesHistory } = earlier.stage;
   const isEqual = target.space === WHOLE_KEYSPACE && !hidesHistory && target.revision === position;
   return { position: isEqual ? position : null };
 }

@@ -3,8 +3,17 @@
  * which it was raised. A request that lifts one fence never lifts a later one, however late it
  * arrives.
  */
+import {
+  type ClosedReason,
+  closureOf,
+  entriesFor,
+  type FenceRecord,
+  isOwnersReason,
+  withReason,
+} from "../model/closure.ts";
+import { CAUSES } from "../model/closure-texts.ts";
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
-import { type FencePlan, fencePlanOf, type MirrorPlan, textOf } from "./plans.ts";
+import { compareIdentity, fencePlanOf, type MirrorPlan } from "./plans.ts";
 import type { Alarm, AlarmPort, Source, SourceControl, KeyspacePort } from "./ports.ts";
 import { MirrorProblem, Overtaken } from "./problems.ts";
 
@@ -19,7 +28,7 @@ const FENCED_BY_OTHERS = "another mirror has fenced";
 const OTHERS_ADVICE =
   "Its clients may already use that mirror's target. Disarm the alarm only if that target was never opened, or has been given up";
 
-type Owner = Pick<MirrorPlan, "name" | "mark">;
+type Owner = Pick<MirrorPlan, "name" | "mark" | "target">;
 
 export interface Fence {
   /** Returns why the source cannot be fenced now, or null. It changes nothing. */
@@ -55,16 +64,29 @@ export async function describeGate(control: SourceControl): Promise<KeyspaceFact
 }
 
 /** @throws MirrorProblem if the source's clients may have moved to another copy than this one. */
-export async function checkServing(source: Source, { mark }: Owner): Promise<void> {
+export async function checkServing(source: Source, plan: MirrorPlan): Promise<void> {
+  const { mark } = plan;
   const { control, etcd, text } = source;
   if ((await etcd?.corruptMembers())?.some((id) => isFenceOfOthers(id, mark)) === true) {
     throw new MirrorProblem("SourceClosed", `${FENCED_BY_OTHERS} ${text}. ${OTHERS_ADVICE}`);
   }
   const facts = await describeGate(control);
-  if (facts !== undefined && isClosedByOthers(facts, mark)) {
+  if (facts === undefined) {
+    return;
+  }
+  checkIdentity(plan, facts);
+  const cause = whyClosedByOthers(facts, mark);
+  if (cause !== null) {
+    throw new MirrorProblem("SourceClosed", `${text} is closed: ${cause}`);
+  }
+}
+
+/** @throws MirrorProblem if the source's tenant is known to be another one than was copied. */
+export function checkIdentity(plan: MirrorPlan, facts: KeyspaceFacts): void {
+  if (compareIdentity(plan, facts) === "other") {
     throw new MirrorProblem(
-      "SourceClosed",
-      `another mirror, a restore or a suspension has closed ${text}`,
+      "SourceChanged",
+      `${plan.sourceText} was deleted, and another tenant has its name now`,
     );
   }
 }
@@ -75,11 +97,20 @@ function isFenceOfOthers(memberId: number, mark: number): boolean {
   return owner > 0 && owner < MARKS_MAX && owner !== mark;
 }
 
-function isClosedByOthers({ space, gate, isClusterClosed }: KeyspaceFacts, mark: number): boolean {
-  return (
-    (space !== WHOLE_KEYSPACE && isClusterClosed) ||
-    (gate.state !== "open" && fencePlanOf(gate)?.mark !== mark)
+/** Returns null if the source is open, apart from this mirror's fence and the ignored reasons. */
+function whyClosedByOthers(
+  { space, gate, isClusterClosed }: KeyspaceFacts,
+  mark: number,
+  isIgnored: (reason: ClosedReason) => boolean = () => false,
+): string | null {
+  const { reasons, fence } = closureOf(gate);
+  const others = reasons.filter(
+    (reason) => !isIgnored(reason) && (reason !== "fenced" || fence?.mark !== mark),
   );
+  if (space === WHOLE_KEYSPACE ? others.length > 0 : isClusterClosed) {
+    return "another mirror has closed the cluster, so its clients may already use another copy";
+  }
+  return others.length === 0 ? null : others.map((reason) => CAUSES[reason]).join(", and ");
 }
 
 /** Fences an etcd with the alarm CORRUPT. NOSPACE would let deletions and lease expiry pass. */
@@ -161,9 +192,9 @@ class GateFence implements Fence {
   readonly #port: KeyspacePort;
   readonly #owner: Owner;
 
-  constructor(port: KeyspacePort, { name, mark }: Owner) {
+  constructor(port: KeyspacePort, { name, mark, target }: Owner) {
     this.#port = port;
-    this.#owner = { name, mark };
+    this.#owner = { name, mark, target };
   }
 
   async whyNotRaise(): Promise<string | null> {
@@ -172,8 +203,9 @@ class GateFence implements Fence {
 
   async raise(number: number, seen?: KeyspaceFacts): Promise<number> {
     const facts = seen ?? (await this.#port.describe());
-    const { space, gate } = facts;
-    const reason = this.#whyNotClose(facts);
+    const { space, gate, progress } = facts;
+    // A suspension can end at any time, so a suspended source needs its fence too.
+    const reason = this.#whyNotClose(facts, isOwnersReason);
     if (reason !== null) {
       throw new MirrorProblem("SourceRefused", reason);
     }
@@ -181,15 +213,13 @@ class GateFence implements Fence {
     if (own !== null && own.fence >= number) {
       return gate.attempt;
     }
-    const before = own?.before ?? gate.plan;
-    const revision = await this.#port.apply({
-      type: "closeSpace",
-      space,
-      attempt: gate.attempt,
-      state: "fenced",
-      copiesUsers: space === WHOLE_KEYSPACE,
-      plan: textOf({ kind: "fence", ...this.#owner, fence: number, before }),
-    });
+    const fence = { ...this.#owner, fence: number };
+    const [entry] = entriesFor(
+      { space, ...gate, ...progress },
+      { ...withReason(closureOf(gate), "fenced", true), fence },
+      { copiesUsers: space === WHOLE_KEYSPACE },
+    );
+    const revision = await this.#port.apply(entry);
     if (revision === null) {
       throw new Overtaken();
     }
@@ -219,29 +249,22 @@ class GateFence implements Fence {
       if (own === null || own.fence >= number) {
         return;
       }
-      await this.#port.apply({
-        type: "openSpace",
-        space: facts.space,
-        attempt: facts.gate.attempt,
-        step: facts.progress.step,
-        revision: 0,
-        hidesHistory: false,
-        plan: own.before,
-      });
+      const { space, gate, progress } = facts;
+      const lifted = withReason(closureOf(gate), "fenced", false);
+      const [entry] = entriesFor({ space, ...gate, ...progress }, lifted);
+      await this.#port.apply(entry);
     }
   }
 
-  #ownPlan({ gate }: KeyspaceFacts): FencePlan | null {
+  #ownPlan({ gate }: KeyspaceFacts): FenceRecord | null {
     const plan = fencePlanOf(gate);
     return plan?.mark === this.#owner.mark ? plan : null;
   }
 
-  #whyNotClose(facts: KeyspaceFacts): string | null {
+  #whyNotClose(facts: KeyspaceFacts, isIgnored?: (reason: ClosedReason) => boolean): string | null {
     if (!facts.isSupported) {
       return "a member of the source is down or runs a release without mirrors. Upgrade the source, and start all its members";
     }
-    return isClosedByOthers(facts, this.#owner.mark)
-      ? "another mirror, a restore or a suspension has closed the source, so its clients may already use another copy"
-      : null;
+    return whyClosedByOthers(facts, this.#owner.mark, isIgnored);
   }
 }

@@ -1,22 +1,19 @@
+import { closureOf, isClosedFor } from "../model/closure.ts";
 import { type CopiedChange, type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
-import { isBeingRestored } from "../model/restore-gate.ts";
 import { differences } from "./differences.ts";
 import { describeGate, fenceOf } from "./fences.ts";
 import { isInHistory } from "./forks.ts";
-import { lastMirrorPlanOf, type MirrorPlan, type Promoted } from "./plans.ts";
+import { compareIdentity, lastMirrorPlanOf, type MirrorPlan, type Promoted } from "./plans.ts";
 import type { MirrorClock, Source, SourceWatch, Target } from "./ports.ts";
 import { hasReason } from "./problems.ts";
 import { RenewedLeases } from "./renewed-leases.ts";
 import { revisionAfterLoss } from "./requests.ts";
 
+/** The reasons for which a guard leaves its source alone. */
+type Exemption = "restoring" | "superseded" | "exported" | "otherTenant" | "unknownTenant";
+
 /** What a guard has found: the source is fenced, was fenced again, or is no longer its concern. */
-export type GuardFinding =
-  | "fenced"
-  | "fencedAgain"
-  | "unfenced"
-  | "restoring"
-  | "superseded"
-  | "exported";
+export type GuardFinding = "fenced" | "fencedAgain" | "unfenced" | Exemption;
 
 interface GuardParts {
   readonly source: Source;
@@ -51,8 +48,9 @@ export class Guard implements Disposable {
     const { control } = this.#source;
     const { mode, fence: number } = this.#promoted;
     const seen = await describeGate(control);
-    if (seen !== undefined && this.#isSuperseded(seen)) {
-      return isBeingRestored(seen.gate) ? "restoring" : "superseded";
+    const exemption = seen === undefined ? null : this.#exemptionOf(seen);
+    if (exemption !== null) {
+      return exemption;
     }
     const fence = fenceOf(control, this.#plan);
     if (fence === null || mode === "clientsStopped") {
@@ -67,6 +65,19 @@ export class Guard implements Disposable {
     }
     await fence.raiseAgain(number, seen);
     return "fencedAgain";
+  }
+
+  /** Returns true if the source may still have the old copy, without a fence. */
+  async isOldCopyOpen(): Promise<boolean> {
+    const { control } = this.#source;
+    const seen = await describeGate(control);
+    if (seen === undefined) {
+      const isFenced = await fenceOf(control, this.#plan)?.stopsWrites(this.#promoted.fence);
+      return isFenced !== true && !(await this.#isExport());
+    }
+    const exemption = this.#exemptionOf(seen);
+    const isGone = exemption === "superseded" || exemption === "otherTenant";
+    return !isGone && !isClosedFor(seen.gate, "fenced");
   }
 
   /** Returns true if the source has, or after a rollback may have, writes that the target lacks. */
@@ -150,17 +161,32 @@ export class Guard implements Disposable {
     return exported !== null && exported >= opened && exported !== earlierExport;
   }
 
-  /** Returns true if the source no longer has the data that this mirror has moved away. */
-  #isSuperseded({ gate, space }: KeyspaceFacts): boolean {
-    const { sourceAttempt } = this.#plan;
+  /** Returns null if the source has the data that this mirror has moved away. */
+  #exemptionOf(seen: KeyspaceFacts): Exemption | null {
+    const { gate, space, clusterId } = seen;
+    const { sourceAttempt, source } = this.#plan;
+    const closure = closureOf(gate);
+    const identity = compareIdentity(this.#plan, seen);
+    if (identity === "other") {
+      // A restore may have given the old copy to the new tenant, which must not be fenced.
+      return closure.identity === null ? "otherTenant" : "unknownTenant";
+    }
+    if (gate.state === "target") {
+      return closure.reasons.includes("incomplete") ? "restoring" : "superseded";
+    }
     const later = lastMirrorPlanOf(gate)?.stage;
-    // The attempts start over when a tenant is deleted and another one gets its name.
-    const isNewTenant = space !== WHOLE_KEYSPACE && gate.attempt < sourceAttempt;
-    return (
-      gate.state === "target" ||
-      (later?.kind === "promoted" && later.fence > sourceAttempt) ||
-      isNewTenant
-    );
+    // A restore can set the attempts back, and only the clocks then say which mirror came later.
+    const isLater =
+      later?.kind === "promoted" &&
+      (later.fence > sourceAttempt ||
+        (clusterId !== source.clusterId && later.caughtUpAtMs > this.#promoted.caughtUpAtMs));
+    if (isLater) {
+      return "superseded";
+    }
+    // Both a restored tenant and a new one with the same name have fewer attempts.
+    const isInDoubt =
+      space !== WHOLE_KEYSPACE && identity === "unknown" && gate.attempt < sourceAttempt;
+    return isInDoubt && closure.fence?.mark !== this.#plan.mark ? "unknownTenant" : null;
   }
 }
 

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { isClosedFor } from "../model/closure.ts";
 import { HOLD_RENEWAL_MS } from "../model/history-holds.ts";
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { onAbort } from "../utils/on-abort.ts";
@@ -122,7 +123,7 @@ export class HistoryKeeper {
   async #releaseIfEnded(port: HistoryPort, facts: KeyspaceFacts): Promise<boolean> {
     const plan = lastMirrorPlanOf(facts.gate);
     const isOwn = plan?.name === this.#options.name;
-    if (isOwn && facts.gate.state === "target" && noteOf(facts)?.fork === undefined) {
+    if (isOwn && isClosedFor(facts.gate, "copying") && noteOf(facts)?.fork === undefined) {
       return false;
     }
     if (this.#hold !== "released" && (isOwn || this.#hold !== null)) {

@@ -1,4 +1,13 @@
 import {
+  type Closure,
+  closureOf,
+  type EntryOptions,
+  entriesFor,
+  isOwnersReason,
+  storedClosure,
+  withReason,
+} from "../model/closure.ts";
+import {
   type CloseKeyspace,
   type CopyContents,
   type Gate,
@@ -30,6 +39,7 @@ export interface KeyspaceWriterDependencies {
 export class KeyspaceWriter {
   readonly #dependencies: KeyspaceWriterDependencies;
   readonly #keyspace: string;
+  #stored: Pick<Gate, "state" | "plan">;
   #attempt: number;
   #step: number;
   #isTolerated: ((gate: Gate) => boolean) | null = null;
@@ -37,6 +47,7 @@ export class KeyspaceWriter {
   constructor({ space, gate, progress }: KeyspaceFacts, dependencies: KeyspaceWriterDependencies) {
     this.#dependencies = dependencies;
     this.#keyspace = space;
+    this.#stored = { state: gate.state, plan: gate.plan };
     this.#attempt = gate.attempt;
     this.#step = progress.step;
   }
@@ -45,15 +56,22 @@ export class KeyspaceWriter {
     return this.#attempt;
   }
 
-  /** Lets the writer continue in the next attempt if somebody else writes the expected plan. */
-  tolerate(isExpected: (gate: Gate) => boolean): void {
-    this.#isTolerated = isExpected;
+  /** The state and the plan of the gate after this writer's last entry. */
+  get stored(): Pick<Gate, "state" | "plan"> {
+    return this.#stored;
   }
 
+  /** Lets the writer continue in the next attempt if somebody else writes the expected plan. */
+  tolerate(isExpected: (gate: Gate) => boolean): void {
+    const reasonsOf = (gate: Pick<Gate, "state" | "plan">): string =>
+      closureOf(gate).reasons.join();
+    // A suspension leaves the mirror's plan as it is, and the writer's next entry would undo it.
+    this.#isTolerated = (gate) => reasonsOf(gate) === reasonsOf(this.#stored) && isExpected(gate);
+  }
+
+  /** Closes the keyspace for a copy, or changes its plan. The owner's reasons stay. */
   async close(fields: Pick<CloseKeyspace, "state" | "copiesUsers" | "plan">): Promise<number> {
-    const revision = await this.#send({ type: "closeSpace", ...this.#place(), ...fields });
-    this.#attempt += 1;
-    return revision;
+    return await this.change(this.#withOwnersReasons(fields), fields);
   }
 
   async copy(contents: Partial<CopyContents>, note: string): Promise<number> {
@@ -63,8 +81,29 @@ export class KeyspaceWriter {
     return revision;
   }
 
+  /** Ends a copy. The keyspace opens unless the owner keeps it closed. */
   async open(fields: Pick<OpenKeyspace, "revision" | "hidesHistory" | "plan">): Promise<number> {
-    return await this.#send({ type: "openSpace", ...this.#place(), ...fields });
+    return await this.change(this.#withOwnersReasons({ state: "open", plan: fields.plan }), fields);
+  }
+
+  /** Gives the keyspace exactly this closure. */
+  async change(closure: Closure, options: EntryOptions): Promise<number> {
+    const [first, second] = entriesFor({ ...this.#place(), ...this.#stored }, closure, options);
+    const revision = await this.#send(first);
+    this.#attempt += 1;
+    this.#stored = storedClosure(closure);
+    if (second !== undefined) {
+      await this.#dependencies.port.apply({ ...second, attempt: this.#attempt });
+      this.#attempt += 1;
+    }
+    return revision;
+  }
+
+  #withOwnersReasons(next: Pick<Gate, "state" | "plan">): Closure {
+    const { reasons, identity } = closureOf(this.#stored);
+    return reasons
+      .filter(isOwnersReason)
+      .reduce<Closure>((all, one) => withReason(all, one, true), { ...closureOf(next), identity });
   }
 
   #place(): Pick<OpenKeyspace, "space" | "attempt" | "step"> {

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
+import { closureOf, isClosedFor } from "../model/closure.ts";
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { onAbort } from "../utils/on-abort.ts";
 import { type Claim, claimTarget, hasOwnKeys } from "./claim.ts";
 import { fenceOf, MARKS_MAX } from "./fences.ts";
-import { Guard, type GuardFinding } from "./guard.ts";
+import { type KnownPromotion, AfterPromotion, succeeds } from "./after-promotion.ts";
 import { keepUp, liftOldFences } from "./keep-up.ts";
 import { type MirrorStatus, StatusBoard } from "./mirror-status.ts";
 import {
@@ -25,7 +26,6 @@ import { RunLife } from "./run-life.ts";
 import type { Run } from "./run.ts";
 import { KeyspaceWriter } from "./keyspace-writer.ts";
 import { HEARTBEAT_MS, TargetLog } from "./target-log.ts";
-import { isBeingRestored } from "../model/restore-gate.ts";
 
 const RETRY_MS = 1000;
 /** A second process takes over once the first has missed this many heartbeats. */
@@ -40,15 +40,6 @@ const COPY_PROBLEMS: ReadonlySet<ProblemReason | undefined> = new Set([
   "SourceChanged",
   "SourceClosed",
 ] as const);
-
-const FINDINGS: Readonly<Record<GuardFinding, string>> = {
-  fenced: "the target is open, and the source is fenced",
-  fencedAgain: "the source was open for writes, so the mirror has fenced it",
-  unfenced: "the target is open, and the source is not fenced",
-  superseded: "a later mirror has taken over, so this mirror can be deleted",
-  exported: "the source was restored from an export of the target, so this mirror can be deleted",
-  restoring: "a tenant restore is in progress, after which the mirror checks the fence again",
-};
 
 export interface MirrorOptions extends Pick<MirrorPlan, "name" | "guardId"> {
   /** Tells this process from all others, including earlier ones. */
@@ -81,7 +72,7 @@ export class Mirror {
   /** The mark of a plan that has this mirror's name, but another source. */
   #foreignMark: number | null = null;
   /** The promotion that this process has guarded. Afterwards it never starts another copy. */
-  #promoted: Promoted | null = null;
+  #promoted: KnownPromotion | null = null;
   #failedCopy: {
     readonly facts: KeyspaceFacts;
     readonly atMs: number;
@@ -127,14 +118,10 @@ export class Mirror {
     const stage = plan?.stage.kind === "promoted" ? plan.stage : null;
     const isOwn =
       plan !== null && stage !== null && (await this.#mayGuard(plan, stage, facts, signal));
-    this.#promoted = isOwn ? stage : this.#promoted;
-    if (isOwn && facts.gate.state === "open") {
-      this.#board.promoted(stage);
-      await this.#guard({ plan, promoted: stage, target, facts, signal });
-    } else if (this.#promoted !== null) {
-      this.#board.isSourceWritten = false;
-      const finding = isBeingRestored(facts.gate) ? "restoring" : "superseded";
-      await this.#showPromoted(this.#promoted, FINDINGS[finding], signal);
+    this.#promoted = isOwn ? { plan, stage } : this.#promoted;
+    if (this.#promoted !== null) {
+      const parts = { ...this.#dependencies, board: this.#board, target, facts, signal };
+      await new AfterPromotion(this.#promoted, parts).run({ isRecorded: isOwn });
     } else if (this.#options.wasPromoted === true) {
       const state = facts.gate.state === "open" ? "open" : "closed";
       throw new MirrorProblem("PromotionLost", `the target is ${state}, and does not record it`);
@@ -238,11 +225,12 @@ export class Mirror {
     const { plan, copiesUsers } = claim;
     const closing = { state: "target", copiesUsers, plan: textOf(plan) } as const;
     const writer = new KeyspaceWriter(found, { port: target, clock, signal });
-    if (closing.plan !== found.gate.plan) {
+    if (closing.plan !== closureOf(found.gate).plan) {
       await writer.close(closing);
     }
     this.#servedMark = plan.mark;
-    const facts = { ...found, gate: { ...found.gate, ...closing, attempt: writer.attempt } };
+    const gate = { ...found.gate, ...writer.stored, copiesUsers, attempt: writer.attempt };
+    const facts = { ...found, gate };
     const stored = noteOf(facts);
     if (plan.wasOpen && stored === null && (await hasOwnKeys(target))) {
       // A client has written between the check and the closing, and the copy would delete its keys.
@@ -332,7 +320,7 @@ export class Mirror {
     if (plan.mark === this.#servedMark || (guardId !== null && guardId === plan.guardId)) {
       return true;
     }
-    if (plan.name !== name || facts.gate.state !== "open") {
+    if (plan.name !== name || isClosedFor(facts.gate, "fenced")) {
       return false;
     }
     const source = await this.#dependencies.connectSource(signal);
@@ -343,65 +331,8 @@ export class Mirror {
     this.#servedMark = isOwn ? plan.mark : null;
     return isOwn;
   }
-
-  async #showPromoted(promoted: Promoted, detail: string, signal: AbortSignal): Promise<void> {
-    this.#board.problem = null;
-    this.#board.promoted(promoted, detail);
-    await this.#dependencies.clock.sleep(HEARTBEAT_MS, signal);
-  }
-
-  async #guard(parts: {
-    readonly plan: MirrorPlan;
-    readonly promoted: Promoted;
-    readonly target: Target;
-    readonly facts: KeyspaceFacts;
-    readonly signal: AbortSignal;
-  }): Promise<void> {
-    const { plan, promoted, target, facts, signal } = parts;
-    const { connectSource, event, clock } = this.#dependencies;
-    const board = this.#board;
-    const show = (detail: string): Promise<void> => this.#showPromoted(promoted, detail, signal);
-    try {
-      const source = await connectSource(signal);
-      if (!succeeds(source, plan)) {
-        // A primary that was created again from a backup knows no earlier id. Its clients may be
-        // writing, but it must not be fenced, because it could as well be an unrelated cluster.
-        board.isSourceWritten =
-          promoted.mode === "sourceIsGone" && source.id.clusterId !== facts.clusterId;
-        return await show("the target is open, and the source's endpoints lead to another cluster");
-      }
-      // The revisions of a restored source say nothing about which of its writes are new.
-      const isReplaced = source.id.clusterId !== plan.source.clusterId;
-      const known = isReplaced ? { ...promoted, isForked: true } : promoted;
-      using guard = new Guard({ source, target, clock }, plan, known);
-      while ((await target.describe()).gate.attempt === facts.gate.attempt) {
-        const finding = await guard.keepFence();
-        if (finding === "fencedAgain") {
-          event(FINDINGS.fencedAgain);
-        }
-        board.isSourceWritten =
-          finding !== "superseded" &&
-          finding !== "restoring" &&
-          finding !== "exported" &&
-          (board.isSourceWritten || (await guard.findsWrites()));
-        await show(FINDINGS[finding]);
-      }
-    } catch (error) {
-      if (!hasReason(error, "SourceUnreachable") && !hasReason(error, "SourceChanged")) {
-        throw error;
-      }
-      await show("the target is open, and the source does not respond");
-    }
-  }
 }
 
 function isPaused({ stage }: MirrorPlan): boolean {
   return stage.kind === "mirroring" && stage.isPaused === true;
-}
-
-/** Returns true for the plan's source, even if it was recovered or restored in place since. */
-function succeeds({ id, earlierClusterIds = [] }: Source, plan: MirrorPlan): boolean {
-  return [id.clusterId, ...earlierClusterIds].some((clusterId) =>
-    isDeepStrictEqual({ ...id, clusterId }, plan.source),
-  );
 }

@@ -2,8 +2,9 @@
  * A mirror keeps all its state in its target's log: the plan in the entries that close and open the
  * keyspace, and the note in each copy entry. Both are JSON, and later releases must read them.
  */
+import { closureOf, type FenceRecord } from "../model/closure.ts";
 import type { Gate, KeyspaceFacts } from "../model/keyspaces.ts";
-import { textAt } from "../utils/json.ts";
+import { parseJson, textAt } from "../utils/json.ts";
 import type { SourceControl, SourceId } from "./ports.ts";
 
 export const PHASES = [
@@ -74,7 +75,10 @@ export interface MirrorPlan {
   /** The uid of the RaftMirror whose pods keep the fence in place after the promotion. */
   readonly guardId: string | null;
   readonly source: SourceId;
+  /** The identity of the source's tenant, unless a member or the mirror is older than 0.7.0. */
+  readonly sourceIdentity?: string | undefined;
   readonly sourceText: string;
+  readonly target?: FenceRecord["target"];
   readonly control: SourceControl["kind"];
   readonly whyNotFence: string | null;
   /** The attempt of the source's gate when the mirror began, or when it fenced the source. */
@@ -84,16 +88,6 @@ export interface MirrorPlan {
   /** True once the mirror may have raised a fence. */
   readonly hasFenced: boolean;
   readonly stage: Stage;
-}
-
-/** The plan of a RaftCluster or tenant that a mirror has fenced. */
-export interface FencePlan {
-  readonly kind: "fence";
-  readonly name: string;
-  readonly mark: number;
-  readonly fence: number;
-  /** The plan from before the fence, which is put back when the fence is lifted. */
-  readonly before: string;
 }
 
 export interface MirrorNote {
@@ -128,19 +122,34 @@ export interface MirrorNote {
   readonly requiresLogin?: boolean;
 }
 
-type Written = MirrorPlan | FencePlan | MirrorNote;
+type Written = MirrorPlan | MirrorNote;
 
-export function mirrorPlanOf({ plan }: Pick<Gate, "plan">): MirrorPlan | null {
-  return parse(plan, "mirror");
+/** Returns the plan of the mirror into a keyspace, unless a fence or a restore has followed it. */
+export function mirrorPlanOf(gate: Gate): MirrorPlan | null {
+  const { reasons, plan } = closureOf(gate);
+  return reasons.includes("fenced") || reasons.includes("incomplete")
+    ? null
+    : parse(plan, "mirror");
 }
 
-export function fencePlanOf({ plan, state }: Gate): FencePlan | null {
-  return state === "fenced" ? parse(plan, "fence") : null;
+export function fencePlanOf(gate: Gate): FenceRecord | null {
+  return closureOf(gate).fence;
 }
 
-/** Returns the plan of the last mirror into a keyspace, even if it has been fenced since. */
+/** Returns the plan of the last mirror into a keyspace, whatever has closed the keyspace since. */
 export function lastMirrorPlanOf(gate: Gate): MirrorPlan | null {
-  return mirrorPlanOf({ plan: fencePlanOf(gate)?.before ?? gate.plan });
+  return parse(closureOf(gate).plan, "mirror");
+}
+
+/** Compares the tenant that the mirror has copied with the one that has its name now. */
+export function compareIdentity(
+  { sourceIdentity }: MirrorPlan,
+  { identity }: KeyspaceFacts,
+): "same" | "other" | "unknown" {
+  if (sourceIdentity === undefined || identity === undefined) {
+    return "unknown";
+  }
+  return sourceIdentity === identity ? "same" : "other";
 }
 
 export function noteOf({ progress }: KeyspaceFacts): MirrorNote | null {
@@ -168,13 +177,6 @@ function parse<Kind extends Written["kind"]>(
 ): Extract<Written, { kind: Kind }> | null {
   const isWanted = (value: unknown): value is Extract<Written, { kind: Kind }> =>
     textAt(value, "kind") === kind;
-  try {
-    const value: unknown = JSON.parse(text);
-    return isWanted(value) ? value : null;
-  } catch (error) {
-    if (error instanceof SyntaxError) {
-      return null;
-    }
-    throw error;
-  }
+  const value = parseJson(text);
+  return isWanted(value) ? value : null;
 }

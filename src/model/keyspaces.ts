@@ -25,14 +25,6 @@ export function closedText(state: string): string {
   return `the key space is closed, because ${reason}`;
 }
 
-/** A suspended tenant is fenced with this plan, followed by the earlier plan. */
-export const SUSPENSION_PLAN = "suspension";
-export const SUSPENDED = "the cluster's owner has suspended this tenant";
-
-export function isSuspension({ state, plan }: Gate): boolean {
-  return state === "fenced" && plan.startsWith(SUSPENSION_PLAN);
-}
-
 export const GATE_STATES = ["open", "target", "fenced"] as const;
 
 /** Says whether the clients of a keyspace are served. */
@@ -46,7 +38,7 @@ export interface Gate {
   readonly historyFrom: number;
   /** True if the copy includes the users, so that nobody else may change them. */
   readonly copiesUsers: boolean;
-  /** A note by the program that last closed or opened the keyspace. Members do not interpret it. */
+  /** The reasons for the state, and a note by a program. `closureOf` tells them apart. */
   readonly plan: string;
 }
 
@@ -182,6 +174,8 @@ export interface KeyspaceFacts {
   readonly clusterId: number;
   /** The ids of the clusters that this one has replaced, by a recovery or a restore in place. */
   readonly earlierClusterIds?: readonly number[];
+  /** Tells a tenant from others that have had its name. Members before 0.7.0 do not report it. */
+  readonly identity?: string | undefined;
   readonly revision: number;
   readonly gate: Gate;
   readonly progress: CopyProgress;

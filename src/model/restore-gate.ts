@@ -1,13 +1,11 @@
+import { closureOf, isClosedFor, storedClosure, withReason } from "./closure.ts";
 import type { Gate } from "./keyspaces.ts";
-
-/** `raftctl tenant restore` closes a tenant with this plan, followed by the earlier plan. */
-export const RESTORE_PLAN = "tenant restore";
 
 /** How long automatic compaction keeps the history that is needed to cancel a restore. */
 export const RESTORE_HOLD_MINUTES = 30;
 
-export function isBeingRestored({ state, plan }: Gate): boolean {
-  return state === "target" && plan.startsWith(RESTORE_PLAN);
+export function isBeingRestored(gate: Gate): boolean {
+  return isClosedFor(gate, "incomplete");
 }
 
 /**
@@ -29,18 +27,18 @@ export interface Rewind {
  */
 export function rewoundGate(tenant: string, gate: Gate, rewind: Rewind): Gate {
   const { revision, knownAttempt, unhiddenUntil } = rewind;
-  const { state, closedAt, historyFrom, plan } = gate;
+  const { state, closedAt, historyFrom } = gate;
   // A gate remembers only its last closing. Every restore ends by hiding the tenant's history.
   const hasEarlierClosing = gate.attempt - knownAttempt(tenant) > (state === "open" ? 2 : 1);
   const mayBeInEarlier = hasEarlierClosing && unhiddenUntil < Math.min(closedAt, historyFrom);
   const mayBeUnfinished = revision < historyFrom && (closedAt < revision || mayBeInEarlier);
   const rewound = { ...gate, historyFrom: Math.min(historyFrom, revision) };
+  const incomplete = (holds: boolean): Gate => ({
+    ...rewound,
+    ...storedClosure(withReason(closureOf(gate), "incomplete", holds)),
+  });
   if (mayBeUnfinished) {
-    return state === "target"
-      ? rewound
-      : { ...rewound, state: "target", plan: `${RESTORE_PLAN}${plan}` };
+    return state === "target" ? rewound : incomplete(true);
   }
-  return isBeingRestored(gate) && revision < closedAt
-    ? { ...rewound, state: "open", plan: plan.slice(RESTORE_PLAN.length) }
-    : rewound;
+  return isBeingRestored(gate) && revision < closedAt ? incomplete(false) : rewound;
 }

@@ -1,3 +1,4 @@
+import { isOpen } from "../model/closure.ts";
 import { authWrites } from "../state-machine/kv/auth/auth-rows.ts";
 import { AuthState, withoutCredentials } from "../state-machine/kv/auth/auth-state.ts";
 import type { AuthMode } from "../state-machine/kv/commands/auth-change.ts";
@@ -13,7 +14,7 @@ export interface SavedUsers {
   /** The users that were created through etcd's API. */
   readonly others: readonly string[];
   readonly tenants: readonly string[];
-  /** The tenants that were fenced, or were receiving a copy. */
+  /** The tenants that were closed for any reason. */
   readonly closed: readonly string[];
   /** The authentication mode of the backup itself. */
   readonly savedMode: AuthMode;
@@ -46,7 +47,7 @@ export function lockingUsers(
         managed: names(true),
         others: names(false),
         tenants: [...auth.tenants.keys()],
-        closed: [...auth.tenants.keys()].filter((one) => auth.gateOf(one).state !== "open"),
+        closed: [...auth.tenants.keys()].filter((one) => !isOpen(auth.gateOf(one))),
         savedMode: auth.settings.mode,
       });
       return notes;

@@ -87,9 +87,9 @@ export function toCopyRequest(copy: CopyToKeyspace): raft.v1.CopyToSpaceRequest.
 }
 
 export function toDescription(facts: KeyspaceFacts): raft.v1.DescribeSpaceResponse.$Shape {
-  const { gate, progress, spareBytes, earlierClusterIds = [], ...others } = facts;
+  const { gate, progress, spareBytes, earlierClusterIds = [], identity = "", ...others } = facts;
   const changed = { spareBytes: spareBytes ?? -1, earlierClusterIds: [...earlierClusterIds] };
-  return { ...others, ...gate, ...progress, ...changed };
+  return { ...others, ...gate, ...progress, ...changed, identity };
 }
 
 export function toKeyspaceFacts(response: raft.v1.DescribeSpaceResponse): KeyspaceFacts {
@@ -99,6 +99,7 @@ export function toKeyspaceFacts(response: raft.v1.DescribeSpaceResponse): Keyspa
     space: response.space,
     clusterId: response.clusterId,
     earlierClusterIds: response.earlierClusterIds,
+    identity: response.identity || undefined,
     revision: response.revision,
     gate: { state, attempt, closedAt, historyFrom, copiesUsers, plan },
     progress: { step, isShifted, note },

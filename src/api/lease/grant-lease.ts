@@ -104,7 +104,8 @@ export async function grantLease(
   };
   count(1);
   try {
-    const { header } = await proposeCommand(command, call, dependencies);
+    const { node, headers } = dependencies;
+    const { header } = await proposeCommand(command, call, { node, headers });
     return { ...granted, header };
   } finally {
     count(-1);

@@ -2,9 +2,11 @@ import { SPACES } from "../../gen/methods.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
+import { isClosedFor } from "../../model/closure.ts";
 import { type KeyspaceCommand, type KeyspaceFacts, WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 import { storedGate } from "../../state-machine/kv/auth/auth-rows.ts";
 import { userOfTenant } from "../../state-machine/kv/auth/managed-users.ts";
+import { identityOf } from "../../state-machine/kv/auth/tenants.ts";
 import { OUTDATED_ENTRY } from "../../state-machine/kv/commands/keyspace-commands.ts";
 import { storedProgress } from "../../state-machine/kv/rows/keyspace-rows.ts";
 import { checkRoot } from "../auth/key-rights.ts";
@@ -36,7 +38,7 @@ function createKeyspacesService(environment: ServiceEnvironment): RpcService {
         checkLeaseGrant(lease, running);
       }
     }
-    if (command.type === "closeSpace" && command.state === "fenced") {
+    if (command.type === "closeSpace" && !isClosedFor(command, "copying")) {
       await passFormatLimit(running.node, FORMAT_VERSION_KEYSPACES, context);
     }
     try {
@@ -90,6 +92,7 @@ async function describe(
       };
     }),
     space: keyspace,
+    identity: identityOf(auth, keyspace),
     clusterId: etcdClusterId(clusterId),
     earlierClusterIds: earlierClusterIds.filter((id) => id !== clusterId).map(etcdClusterId),
     isClusterClosed: auth.gateOf(WHOLE_KEYSPACE).state !== "open",

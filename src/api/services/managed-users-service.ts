@@ -18,7 +18,7 @@ import { prefixBounds, toKeyBounds } from "../../state-machine/kv/rows/key-bound
 import { assert } from "../../utils/assert.ts";
 import { CLUSTER } from "../../model/caller.ts";
 import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
-import { isSuspension, SUSPENSION_PLAN } from "../../model/keyspaces.ts";
+import { closureOf, entriesFor, storedClosure, withReason } from "../../model/closure.ts";
 import { Passwords } from "../auth/passwords.ts";
 import { passFormatLimit } from "../pass-format-limit.ts";
 import { proposeLargeDeletion } from "../kv/large-deletions.ts";
@@ -141,32 +141,17 @@ class ManagedUsersService {
   async suspend(request: raft.v1.SuspendTenantRequest, context: RpcContext): Promise<object> {
     const space = checkPrefix(request.keyPrefix, "key_prefix");
     const gate = (await this.#read(context)).gateOf(space);
-    const { attempt, state, plan } = gate;
-    if (request.isSuspended === isSuspension(gate)) {
+    const present = closureOf(gate);
+    const wanted = withReason(present, "suspended", request.isSuspended);
+    const isStored = storedClosure(wanted).state === gate.state;
+    if (present.reasons.includes("suspended") === request.isSuspended && isStored) {
       return {};
     }
-    if (!request.isSuspended) {
-      const before = plan.slice(SUSPENSION_PLAN.length);
-      const unchanged = { step: 0, revision: 0, hidesHistory: false, plan: before };
-      await this.#propose({ type: "openSpace", space, attempt, ...unchanged }, context);
-    } else if (state === "open") {
-      await passFormatLimit(
-        runningKv(this.#dependencies.access).node,
-        FORMAT_VERSION_KEYSPACES,
-        context,
-      );
-      const closing = {
-        state: "fenced",
-        copiesUsers: false,
-        plan: SUSPENSION_PLAN + plan,
-      } as const;
-      await this.#propose({ type: "closeSpace", space, attempt, ...closing }, context);
-    } else {
-      throw new RpcError(
-        RPC_CODE.FAILED_PRECONDITION,
-        "a mirror or a restore has closed the tenant",
-      );
-    }
+    const { node } = runningKv(this.#dependencies.access);
+    await passFormatLimit(node, FORMAT_VERSION_KEYSPACES, context);
+    // A suspension ends no copy, so it takes one entry, and only a copy has steps.
+    const [entry] = entriesFor({ ...gate, space, step: 0 }, wanted);
+    await this.#propose(entry, context);
     return {};
   }
 
@@ -233,13 +218,15 @@ class ManagedUsersService {
         const bytes = machine.storedBytes(keyPrefix);
         const userName = userOf.get(keyPrefix) ?? "";
         const gate = state.gateOf(keyPrefix);
-        const closedAs = isSuspension(gate) ? "suspended" : gate.state;
+        const closedReasons = [...closureOf(gate).reasons];
+        const closedAs = closedReasons.join() === "suspended" ? "suspended" : gate.state;
         const closed = gate.state === "open" ? {} : { closedAs };
         return {
           keyPrefix,
           userName,
           storedBytes: bytes ?? 0,
           isCounted: bytes !== null,
+          closedReasons,
           ...closed,
         };
       }),

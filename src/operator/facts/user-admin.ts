@@ -1,3 +1,5 @@
+import type { ClosedReason } from "../../model/closure.ts";
+import { reportedReasons } from "../../model/closure-texts.ts";
 import { MANAGED_USERS } from "../../gen/methods.ts";
 import { raft } from "../../gen/proto.js";
 import type { UserLimits } from "../crd/user-limits.ts";
@@ -39,6 +41,8 @@ export interface ManagedUser {
 export interface ListedTenant {
   /** Is "target", "fenced" or "suspended" while the tenant is closed to its clients. */
   readonly closedAs?: string;
+  /** Every reason for which the tenant is closed. It is absent while the tenant is open. */
+  readonly closedReasons?: readonly ClosedReason[];
   readonly keyPrefix: string;
   /** The tenant's user, or null if the user was deleted and the data was retained. */
   readonly user: string | null;
@@ -48,8 +52,10 @@ export interface ListedTenant {
   readonly limits: UserLimits | null;
 }
 
+type ClosedFields = Pick<ListedTenant, "closedAs" | "closedReasons">;
+
 /** What a cluster knows of a user that the operator manages. */
-export interface StoredUser {
+export interface StoredUser extends ClosedFields {
   readonly exists: boolean;
   /**
    * The user's certificates from before this time are revoked. The time never decreases while the
@@ -63,8 +69,6 @@ export interface StoredUser {
   readonly storedBytes: number | null;
   /** The user's key prefix. It is absent unless the user is a tenant. */
   readonly keyPrefix?: string;
-  /** As in `ListedTenant`. */
-  readonly closedAs?: string;
 }
 
 /**
@@ -134,14 +138,14 @@ export class UserAdminClient implements UserAdmin {
       options,
     );
     const ownLimits = new Map(users.map(({ name, limits }) => [name, limits]));
-    return tenants.map(({ keyPrefix, userName, storedBytes, isCounted, closedAs }) => {
+    return tenants.map(({ keyPrefix, userName, storedBytes, isCounted, ...closure }) => {
       const user = userName || null;
       const limit = (name: keyof UserLimits): number =>
         ownLimits.get(user)?.[name] || defaultLimits?.[name] || 0;
       return {
         keyPrefix: keyPrefix ?? "",
         user,
-        ...(closedAs ? { closedAs } : {}),
+        ...closedFieldsOf(closure),
         storedBytes: isCounted === true ? (storedBytes ?? 0) : null,
         limits:
           user === null
@@ -168,7 +172,7 @@ export class UserAdminClient implements UserAdmin {
       validFromMs: (user?.certificatesNotBeforeSeconds ?? 0) * 1000,
       storedBytes: tenant?.isCounted === true ? (tenant.storedBytes ?? 0) : null,
       ...(tenant === undefined ? {} : { keyPrefix: tenant.keyPrefix ?? "" }),
-      ...(tenant?.closedAs ? { closedAs: tenant.closedAs } : {}),
+      ...closedFieldsOf(tenant ?? {}),
     };
   }
 
@@ -220,4 +224,12 @@ export class UserAdminClient implements UserAdmin {
   ): Promise<void> {
     await call(target, MANAGED_USERS.DeleteTenantData, { keyPrefix }, options);
   }
+}
+
+function closedFieldsOf(status: Parameters<typeof reportedReasons>[0]): ClosedFields {
+  const closedReasons = reportedReasons(status);
+  return {
+    ...(status.closedAs ? { closedAs: status.closedAs } : {}),
+    ...(closedReasons.length > 0 ? { closedReasons } : {}),
+  };
 }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { rowsDuring, tenantGatesIn } from "../../../src/mirror/tenant-gates.ts";
 import type { KeyValue } from "../../../src/model/key-value.ts";
 import { type Gate, NEVER_CLOSED } from "../../../src/model/keyspaces.ts";
-import { RESTORE_PLAN } from "../../../src/model/restore-gate.ts";
+import { RESTORE_PLAN } from "../../../src/model/closure.ts";
 import { authWrites, gateKey } from "../../../src/state-machine/kv/auth/auth-rows.ts";
 import { AuthState } from "../../../src/state-machine/kv/auth/auth-state.ts";
 import { encodeGate } from "../../../src/state-machine/kv/rows/keyspace-rows.ts";

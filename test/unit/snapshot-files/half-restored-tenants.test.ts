@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { RESTORE_PLAN } from "../../../src/model/closure.ts";
 import { snapshotFile } from "../../../src/api/maintenance/snapshot-file.ts";
 import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts";
 import { FORMAT_VERSION_KEYSPACES } from "../../../src/model/format-versions.ts";
 import type { KeyValue } from "../../../src/model/key-value.ts";
-import { isBeingRestored, RESTORE_PLAN } from "../../../src/model/restore-gate.ts";
+import { isBeingRestored } from "../../../src/model/restore-gate.ts";
 import { earlierSnapshot } from "../../../src/snapshot-files/earlier-snapshot.ts";
 import { laterSnapshot } from "../../../src/snapshot-files/later-snapshot.ts";
 import { openOwnSnapshot } from "../../../src/snapshot-files/own-snapshot.ts";

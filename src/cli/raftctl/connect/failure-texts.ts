@@ -8,11 +8,13 @@ import {
   isUnavailable,
 } from "../../../etcd-client/etcd-error.ts";
 import { KeyRestoreError, type RestoreFailure } from "../../../key-restore/restore-error.ts";
+import { CLOSED_REASONS_TRAILER, fromReasonsTrailer } from "../../../model/closure-texts.ts";
 import { closedText } from "../../../model/keyspaces.ts";
 import { assertNever } from "../../../utils/assert.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
+import { closureText } from "./closure-text.ts";
 
 /** These are spelled out, because raftctl must not load the codecs before it knows its options. */
 const BACKUP_METHODS: readonly string[] = [
@@ -71,7 +73,10 @@ export function failureText(failure: EtcdFailure, advice: CredentialAdvice = OWN
     case "unusableSnapshot":
       return `Snapshot at ${failure.endpoint}: ${failure.details}`;
     case "closedTenant":
-      return `${failure.tenant} is closed by a mirror or by an unfinished restore: the cluster's owner must finish or cancel that first`;
+      return (
+        (failure.error && closureIn(failure.error)) ??
+        `${failure.tenant} is closed by a mirror or by an unfinished restore: the cluster's owner must finish or cancel that first`
+      );
     case "everyMember": {
       // The message is one line, because the operator copies the last output line of a backup Job
       // into the RaftBackup's status.
@@ -99,7 +104,7 @@ function callText(call: FailedCall, advice: CredentialAdvice): string {
       }
       return `${endpoint} runs a custom state machine instead of the key-value store: write to it with propose, and read with query`;
     case "closed":
-      return said(closedText(problem.state));
+      return said(closureIn(error) ?? closedText(problem.state));
     case "needsLogin":
       return said(`${error.details}; log in ${advice.login} NAME:PASSWORD`);
     case "cannotServe":
@@ -107,10 +112,17 @@ function callText(call: FailedCall, advice: CredentialAdvice): string {
     case "timeout":
       return said(`no answer within ${Number(problem.seconds.toFixed(1))} s`);
     case "other":
-      return said(error.details);
+      return said(closureIn(error) ?? error.details);
     default:
       return assertNever(problem);
   }
+}
+
+/** Returns null unless the member has said why a tenant is closed. */
+function closureIn({ metadata }: FailedCall["error"]): string | null {
+  const [trailer = ""] = metadata.get(CLOSED_REASONS_TRAILER);
+  const { reasons, prefix } = fromReasonsTrailer(String(trailer));
+  return reasons.length === 0 ? null : closureText(reasons, prefix);
 }
 
 /** Says why a connection failed. The text does not include the address. */

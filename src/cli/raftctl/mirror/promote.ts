@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { closureOf } from "../../../model/closure.ts";
 import {
   mirrorPlanOf,
   noteOf,
@@ -42,6 +43,7 @@ import {
   suspendedTenantLines,
   warningsOf,
 } from "./promotion-texts.ts";
+import { closureText } from "../connect/closure-text.ts";
 import { WALL_CLOCK, withKeyspace } from "./target-side.ts";
 
 /** Writes are paused until the user switches the clients, so the outcome is polled often. */
@@ -343,7 +345,12 @@ class PromoteCommand {
     if (plan.stage.kind !== "promoted") {
       throw new Overtaken();
     }
-    return this.#report(found, "promoted", nextStepOf(plan, plan.stage));
+    const { reasons } = closureOf(found.facts.gate);
+    const message =
+      reasons.length === 0
+        ? nextStepOf(plan, plan.stage)
+        : `the mirror is promoted, but ${closureText(reasons, found.facts.space, this.#context.invocation)}`;
+    return this.#report(found, "promoted", message);
   }
 
   #report(

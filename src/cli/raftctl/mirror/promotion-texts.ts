@@ -1,8 +1,10 @@
 /** What `promote` tells its user before and after it changes anything. */
+import { closureOf, isClosedFor, isOwnersReason } from "../../../model/closure.ts";
 import { type MirrorPlan, noteOf, type Promoted } from "../../../mirror/plans.ts";
 import { FENCED_MAX_MS } from "../../../mirror/promotion.ts";
 import type { FoundMirror } from "../../../mirror/requests.ts";
-import { isSuspension, type Gate, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
+import { type Gate, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
+import { closureText } from "../connect/closure-text.ts";
 import { quoteWord } from "../shell/invocation.ts";
 
 export function previewOf(
@@ -36,6 +38,10 @@ export function previewOf(
 }
 
 export function warningsOf({ facts }: FoundMirror): readonly string[] {
+  const lasting = closureOf(facts.gate).reasons.filter(isOwnersReason);
+  if (lasting.length > 0) {
+    return [`Even after the promotion, ${closureText(lasting, facts.space)}.`];
+  }
   const admitsAll = facts.space === WHOLE_KEYSPACE && facts.authMode !== "Require";
   return admitsAll && noteOf(facts)?.requiresLogin === true
     ? [
@@ -132,7 +138,9 @@ export function closedTenantLines(
 }
 
 export function suspendedTenantLines(gates: ReadonlyMap<string, Gate>): readonly string[] {
-  const suspended = [...gates].flatMap(([prefix, gate]) => (isSuspension(gate) ? [prefix] : []));
+  const suspended = [...gates].flatMap(([prefix, gate]) =>
+    isClosedFor(gate, "suspended") ? [prefix] : [],
+  );
   return suspended.length === 0
     ? []
     : [

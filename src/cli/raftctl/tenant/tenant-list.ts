@@ -1,6 +1,7 @@
 import { type ListedTenant, UserAdminClient } from "../../../operator/facts/user-admin.ts";
 import { bytesText } from "../../../utils/bytes-text.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { closureText } from "../connect/closure-text.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { table } from "../shell/terminal.ts";
 import { withAdminMember } from "./user-admin-member.ts";
@@ -28,6 +29,11 @@ export async function tenantList(context: CommandContext): Promise<ExitCode> {
       terminal.out("the cluster has no tenants");
     } else {
       terminal.out(table([HEADINGS, ...tenants.map(rowOf)]).join("\n"));
+      for (const { closedReasons, user, keyPrefix } of tenants) {
+        if (closedReasons !== undefined) {
+          terminal.note(closureText(closedReasons, user ?? keyPrefix, context.invocation));
+        }
+      }
     }
     return EXIT_CODE.ok;
   });
@@ -43,9 +49,9 @@ function rowOf(tenant: ListedTenant): readonly string[] {
     value === undefined || value === 0 ? "-" : text(value);
   return [
     keyPrefix,
-    tenant.closedAs === undefined
+    tenant.closedReasons === undefined
       ? stateOf(tenant)
-      : `${stateOf(tenant)}, closed (${tenant.closedAs})`,
+      : `${stateOf(tenant)}, closed (${tenant.closedReasons.join(", ")})`,
     user ?? "-",
     storedBytes === null ? "counting" : bytesText(storedBytes),
     limit(limits?.storageBytes, bytesText),

@@ -11,6 +11,7 @@ import { withTenantKeys } from "../../../snapshot-files/tenant-keys.ts";
 import { escapeControls } from "../../../utils/printable.ts";
 import { errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { closureText } from "../connect/closure-text.ts";
 import { worded } from "../connect/failure-texts.ts";
 import { usage } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
@@ -103,9 +104,20 @@ async function cancel(
   context.terminal.out(
     context.command.flags.has("json")
       ? JSON.stringify({ cancelled: true, fromRevision, revision, ...writes.done })
-      : `the restore is cancelled: ${tenant.name} is open, with its keys of revision ${fromRevision}`,
+      : `the restore is cancelled: ${tenant.name} ${gate.otherReasons.length === 0 ? "is open, with" : "has"} its keys of revision ${fromRevision}`,
   );
+  noteOtherReasons(context, tenant, gate);
   return EXIT_CODE.ok;
+}
+
+function noteOtherReasons(
+  context: CommandContext,
+  { name }: TenantClient,
+  gate: TenantGate | null,
+): void {
+  if (gate !== null && gate.otherReasons.length > 0) {
+    context.terminal.note(closureText(gate.otherReasons, name, context.invocation));
+  }
 }
 
 /** What the user is told and asked during a restore. */
@@ -218,8 +230,9 @@ class RestoreDialogue {
 
   #report(revision: number): void {
     const { command, terminal } = this.#context;
-    const { snapshot, saved } = this.#parts;
+    const { gate, snapshot, saved } = this.#parts;
     const other = this.#otherTenant();
+    const next = gate?.otherReasons.length ? "" : ": start its clients";
     terminal.out(
       command.flags.has("json")
         ? JSON.stringify({
@@ -229,8 +242,9 @@ class RestoreDialogue {
             ...this.#engine.writes.done,
             ...(other === null ? {} : { otherTenant: other }),
           })
-        : `${this.#tenant.name} has the ${saved.count} keys of revision ${snapshot.revision}${other === null ? "" : ` of the tenant ${other}`}: start its clients`,
+        : `${this.#tenant.name} has the ${saved.count} keys of revision ${snapshot.revision}${other === null ? "" : ` of the tenant ${other}`}${next}`,
     );
+    noteOtherReasons(this.#context, this.#tenant, gate);
     if (snapshot.revision > revision) {
       terminal.note(
         `the cluster's revision ${revision} is lower than that of the backup: also restart clients that remember revisions, such as controllers and kubelets`,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { isBeingRestored } from "../../../model/restore-gate.ts";
+import { type ClosedReason, isClosedFor, isOpen } from "../../../model/closure.ts";
 import { someNames } from "../../../utils/some-names.ts";
 import { type AuthState, type User } from "./auth-state.ts";
 import { isDeletionMark } from "./deletion-marks.ts";
@@ -60,11 +60,16 @@ function takenFromBackup({ present }: AccessSources, restored: AuthState): reado
 function closedTenants({ saved, present }: AccessSources, restored: AuthState): readonly Finding[] {
   const where = (test: (prefix: string) => boolean): readonly string[] =>
     [...restored.tenants.keys()].filter(test);
-  const stateOf = (prefix: string): string => restored.gateOf(prefix).state;
-  const isMirrored = (prefix: string): boolean =>
-    present.gateOf(prefix).state === "target" && !isBeingRestored(present.gateOf(prefix));
+  const closedFor = (reason: ClosedReason): readonly string[] =>
+    where((prefix) => isClosedFor(restored.gateOf(prefix), reason));
+  const isMirrored = (prefix: string): boolean => isClosedFor(present.gateOf(prefix), "copying");
   return [
-    ["these tenants are fenced, and stay closed", where((one) => stateOf(one) === "fenced")],
+    [
+      "the backup has the keys of other tenants with these names, so they stay closed until you run reopen --tenant, with --discard if the keys are another team's",
+      closedFor("foreign"),
+    ],
+    ["these tenants are fenced, and stay closed", closedFor("fenced")],
+    ["these tenants are suspended, and stay closed", closedFor("suspended")],
     ["a mirror is copying into these tenants, which stay closed", where(isMirrored)],
     [
       "these tenants were receiving a copy when the backup was made, so they may be incomplete, and stay closed until you run tenant restore for them",
@@ -76,7 +81,7 @@ function closedTenants({ saved, present }: AccessSources, restored: AuthState): 
     ],
     [
       "these tenants are fenced in the backup but open now, and stay open",
-      where((one) => saved.gateOf(one).state === "fenced" && stateOf(one) === "open"),
+      where((one) => isClosedFor(saved.gateOf(one), "fenced") && isOpen(restored.gateOf(one))),
     ],
   ];
 }

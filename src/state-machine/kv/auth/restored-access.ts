@@ -10,11 +10,12 @@ import {
   FORMAT_VERSION_USERS,
 } from "../../../model/format-versions.ts";
 import { type Gate, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
-import { isBeingRestored, RESTORE_PLAN } from "../../../model/restore-gate.ts";
+import { closureOf, isClosedFor, storedClosure, withReason } from "../../../model/closure.ts";
 import { NO_LIMITS } from "../commands/managed-change.ts";
 import { AuthState, ROOT, withoutCredentials } from "./auth-state.ts";
 import { isDeletionMark } from "./deletion-marks.ts";
 import { prefixOf } from "./managed-users.ts";
+import { identityOf } from "./tenants.ts";
 
 export interface AccessChoices {
   /** False if the member that supplied the present access may have missed changes. */
@@ -77,7 +78,10 @@ export function restoredAccess(sources: AccessSources): AuthState {
     }
   }
   const keyspaces = [WHOLE_KEYSPACE, ...tenants.keys()].filter(
-    (keyspace) => saved.gates.has(keyspace) || present.gates.has(keyspace),
+    (keyspace) =>
+      saved.gates.has(keyspace) ||
+      present.gates.has(keyspace) ||
+      hasOtherIdentity(keyspace, sources),
   );
   // A login is valid only if the auth revision has reached that of its user's last change.
   const revision = Math.max(saved.settings.revision, present.settings.revision);
@@ -108,30 +112,60 @@ function restoredTenants({ saved, present, revision }: AccessSources): Map<strin
   return tenants;
 }
 
+/** Returns true if the backup and the cluster are known to have different tenants of this name. */
+function hasOtherIdentity(prefix: string, { saved, present }: AccessSources): boolean {
+  const [then, now] = [identityOf(saved, prefix), identityOf(present, prefix)];
+  return then !== undefined && now !== undefined && then !== now;
+}
+
+/** Returns true if the member knows nothing newer about a keyspace than the backup does. */
+function isGateFromBackup(keyspace: string, sources: AccessSources): boolean {
+  const { saved, present, isCurrent, isOwnBackup } = sources;
+  if (keyspace !== WHOLE_KEYSPACE && !present.tenants.has(keyspace)) {
+    return true;
+  }
+  // Each tenant counts its own attempts, so those of two tenants cannot be compared.
+  return hasOtherIdentity(keyspace, sources)
+    ? isBackupNewer(sources)
+    : !isCurrent &&
+        isOwnBackup &&
+        saved.gateOf(keyspace).attempt > present.gateOf(keyspace).attempt;
+}
+
+/**
+ * The reasons `incomplete` and `foreign` describe the keys, so they come from the backup. All other
+ * reasons, and the tenant's identity, stay as they are now.
+ */
 function restoredGate(keyspace: string, sources: AccessSources): Gate {
-  const { isCurrent, isOwnBackup, revision } = sources;
+  const { revision } = sources;
   const [saved, present] = [sources.saved.gateOf(keyspace), sources.present.gateOf(keyspace)];
-  const isDeleted = keyspace !== WHOLE_KEYSPACE && !sources.present.tenants.has(keyspace);
-  if (isDeleted || (!isCurrent && isOwnBackup && saved.attempt > present.attempt)) {
+  if (isGateFromBackup(keyspace, sources)) {
     return saved;
   }
-  const gate = {
+  const now = closureOf(present);
+  // A mirror that is still copying compares the keys again, and so completes them.
+  const isIncomplete = saved.state === "target" && !now.reasons.includes("copying");
+  const isForeign = hasOtherIdentity(keyspace, sources) || isClosedFor(saved, "foreign");
+  const secret = sources.saved.tenants.get(keyspace)?.secret;
+  const keepsSecret =
+    secret === undefined || secret === sources.present.tenants.get(keyspace)?.secret;
+  const stored = storedClosure({
+    ...withReason(withReason(now, "incomplete", isIncomplete), "foreign", isForeign),
+    identity: keepsSecret ? now.identity : (identityOf(sources.present, keyspace) ?? null),
+  });
+  // The next attempt number makes the members refuse the rest of an unfinished tenant restore.
+  const attempt = present.attempt + 1;
+  if (isIncomplete) {
+    return { ...saved, ...stored, attempt };
+  }
+  const isUnchanged = stored.state === present.state && stored.plan === present.plan;
+  return {
     ...present,
-    closedAt: Math.min(present.closedAt, revision),
+    ...stored,
+    attempt: isUnchanged ? present.attempt : attempt,
+    closedAt: isForeign ? revision : Math.min(present.closedAt, revision),
     historyFrom: saved.historyFrom,
   };
-  if (present.state !== "open" && !isBeingRestored(present)) {
-    return gate;
-  }
-  // The backup replaces the keys that an unfinished restore of this tenant has written. Its next
-  // attempt number makes the members refuse the rest of that restore.
-  const plan = isBeingRestored(present) ? present.plan.slice(RESTORE_PLAN.length) : present.plan;
-  const attempt = present.attempt + 1;
-  if (saved.state === "target") {
-    // The keys may be incomplete. With this plan, a tenant restore can finish and open the tenant.
-    return { ...saved, attempt, plan: `${RESTORE_PLAN}${plan}` };
-  }
-  return present.state === "open" ? gate : { ...gate, state: "open", attempt, plan };
 }
 
 /** Returns the format version that a member needs to read the rows of this state. */

@@ -1,6 +1,6 @@
 /** Restores the tenant `inner0/` of a whole cluster again and again, one key at a time. */
 import { Buffer } from "node:buffer";
-import { RESTORE_PLAN } from "../../../../src/model/restore-gate.ts";
+import { RESTORE_PLAN } from "../../../../src/model/closure.ts";
 import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
 import {
   copied,

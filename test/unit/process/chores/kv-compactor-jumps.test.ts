@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from "vitest";
+import { RESTORE_PLAN } from "../../../../src/model/closure.ts";
 import { FORMAT_VERSION_KEYSPACES } from "../../../../src/model/format-versions.ts";
-import { RESTORE_HOLD_MINUTES, RESTORE_PLAN } from "../../../../src/model/restore-gate.ts";
+import { RESTORE_HOLD_MINUTES } from "../../../../src/model/restore-gate.ts";
 import { NO_CONTENTS } from "../../../../src/model/keyspaces.ts";
 import { KvCompactor } from "../../../../src/process/chores/kv-compactor.ts";
 import type { HistoryBounds } from "../../../../src/state-machine/kv/history-window.ts";

@@ -1,6 +1,7 @@
 import { assert, describe, expect, it } from "vitest";
+import { RESTORE_PLAN } from "../../../../../src/model/closure.ts";
 import { type Gate, NEVER_CLOSED } from "../../../../../src/model/keyspaces.ts";
-import { isBeingRestored, RESTORE_PLAN } from "../../../../../src/model/restore-gate.ts";
+import { isBeingRestored } from "../../../../../src/model/restore-gate.ts";
 import { accessDifferences } from "../../../../../src/state-machine/kv/auth/access-differences.ts";
 import { authFromText, authToText } from "../../../../../src/state-machine/kv/auth/auth-rows.ts";
 import { AuthState } from "../../../../../src/state-machine/kv/auth/auth-state.ts";

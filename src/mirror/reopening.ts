@@ -1,0 +1,63 @@
+/** What `reopen` writes to a closed keyspace. Each function throws `Overtaken` on a conflict. */
+import { type ClosedReason, type Closure, closureOf, withReason } from "../model/closure.ts";
+import type { KeyspaceFacts } from "../model/keyspaces.ts";
+import { entriesOf, groupsOf } from "./entries.ts";
+import { KeyspaceWriter, type KeyspaceWriterDependencies } from "./keyspace-writer.ts";
+import { noteOf } from "./plans.ts";
+import type { Target } from "./ports.ts";
+import { revisionAfterLoss } from "./requests.ts";
+
+export interface Reopened {
+  readonly revision: number;
+  /** The reasons for which the keyspace is still closed. */
+  readonly reasons: readonly ClosedReason[];
+}
+
+/** Ends one reason for which the keyspace is closed, and keeps its keys as they are. */
+export async function endReason(
+  facts: KeyspaceFacts,
+  reason: ClosedReason,
+  dependencies: KeyspaceWriterDependencies,
+): Promise<Reopened> {
+  const left = withReason(closureOf(facts.gate), reason, false);
+  const isCopy = reason === "copying" || reason === "incomplete";
+  const revision = await new KeyspaceWriter(facts, dependencies).change(
+    // The mirror that once moved the keys here goes on guarding, unless its own copy is given up.
+    reason === "copying" ? { ...left, plan: "" } : left,
+    {
+      revision: isCopy ? revisionAfterLoss(noteOf(facts)?.position ?? facts.revision) : 0,
+      hidesHistory: isCopy,
+    },
+  );
+  return { revision, reasons: left.reasons };
+}
+
+/** Deletes all keys and leases, and so ends every reason but a suspension. `id` must be unique. */
+export async function discardKeys(
+  facts: KeyspaceFacts,
+  { id, deleted }: { readonly id: string; readonly deleted: (keys: number) => void },
+  dependencies: KeyspaceWriterDependencies & { readonly port: Target },
+): Promise<Reopened> {
+  const { port } = dependencies;
+  const writer = new KeyspaceWriter(facts, dependencies);
+  const note = `discard ${id}`;
+  await writer.close({ state: "target", copiesUsers: false, plan: note });
+  let keys = 0;
+  for await (const page of port.pages(0)) {
+    const deletions = page.map(({ key }) => ({ revision: 0, key, record: null }));
+    for (const { changes, part } of entriesOf(deletions, facts.requestBytesMax)) {
+      await writer.copy({ changes, part }, note);
+    }
+    keys += page.length;
+    deleted(keys);
+  }
+  const ended = (await port.leaseIds()).map((lease) => ({ id: lease, ttl: 0, owner: 0 }));
+  for (const leases of groupsOf(ended, { ...facts, sizeOf: () => 0 })) {
+    await writer.copy({ leases }, note);
+  }
+  const before = closureOf(facts.gate);
+  const reasons = before.reasons.filter((reason) => reason === "suspended");
+  const left: Closure = { ...before, reasons, fence: null, plan: "" };
+  // A cluster that was never written keeps its revision, so that a later copy can be exact.
+  return { revision: await writer.change(left, { hidesHistory: facts.revision > 1 }), reasons };
+}
