@@ -211,6 +211,37 @@ it("keeps the present passwords and fences, unless the owner asks for the backup
   expect(await readdir(join(folder, "volumes/0/data"))).not.toContain("carried-access");
 });
 
+it("keeps the keys of a deleted tenant from the next tenant with its name", async () => {
+  const raftctl = await RaftctlProcess.create(CLUSTER);
+  const apply = async (users: string): Promise<void> => {
+    await raftctl.specify(`  replicas: 1\n${REQUIRE}${user("other", PASSWORD)}${users}`);
+    await raftctl.succeed(...UP, "--yes", "-f", raftctl.manifest);
+  };
+  await apply(user("blue", PASSWORD));
+  await raftctl.succeed("kv", "put", "tenants/default/blue/key", "first");
+  const [file, own] = [join(raftctl.root, "it.snapshot"), join(raftctl.root, "own.snapshot")];
+  await raftctl.succeed("snapshot", "save", file);
+  await apply("");
+  await raftctl.succeed("tenant", "delete", "default/blue", "--yes");
+  await apply(user("blue", PASSWORD));
+  const env = await raftctl.succeed("local", "env", "--user", "blue", "--json");
+  const login = `--login=default/blue:${(JSON.parse(env) as { password: string }).password}`;
+  await raftctl.succeed("kv", "put", "key", "second", login);
+  await raftctl.succeed("tenant", "save", "default/blue", own);
+
+  const plan = await raftctl.succeed("restore", "it", "--from", file, "--yes");
+
+  expect(plan).toMatch(/keys of other tenants.*: tenants\/default\/blue\/$/m);
+  expect(await raftctl.run("kv", "get", "key", login)).toMatchObject({
+    stdout: "",
+    stderr: expect.stringContaining("reopen --tenant tenants/default/blue/"),
+  });
+  await raftctl.succeed("tenant", "restore", "default/blue", own, "--yes");
+  expect(await raftctl.succeed("tenant", "list")).toContain("closed (foreign)");
+  await raftctl.succeed("reopen", "--tenant=default/blue", "--yes");
+  expect(await raftctl.succeed("kv", "get", "key", login)).toBe("second\n");
+});
+
 it.each([
   ["recover", ["--from", "it-0"], "only copy\n"],
   ["restore", ["--from", "FILE"], "saved\n"],

@@ -48,13 +48,18 @@ export class MirrorSide {
     return await this.start(args).finished;
   }
 
-  /** On a busy machine the fencing may exceed its time limit, and is then asked for again. */
   async promote(...args: readonly string[]): Promise<void> {
+    expect((await this.promoted(...args)).stdout).toContain("the target is open");
+  }
+
+  /** On a busy machine the fencing may exceed its time limit, and is then asked for again. */
+  async promoted(...args: readonly string[]): Promise<Finished> {
     const ended = await poll("the fencing ends within its time limit", async () => {
       const tried = await this.run("promote", "--yes", ...args);
       return tried.stdout.includes("were not copied within") ? null : tried;
     });
-    expect(ended).toMatchObject({ code: 0, stdout: expect.stringContaining("the target is open") });
+    expect(ended).toMatchObject({ code: 0 });
+    return ended;
   }
 
   async mirror(...args: readonly string[]): Promise<RunningMirror> {

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { RESTORE_PLAN } from "../../../src/model/closure.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import { RaftNodeProcess } from "../../support/raft-node-process.ts";
@@ -37,14 +38,17 @@ it("refuses what needs a newer format than the operator allows, even after kill 
   await users.put({ name: "ann" });
 });
 
-it("lets a fence pass the limit, but not the target of a mirror", async () => {
+it.each([
+  ["fence", { state: "fenced" }],
+  ["tenant restore", { state: "target", plan: RESTORE_PLAN }],
+])("lets a %s pass the limit, but not the target of a mirror", async (_name, closing) => {
   const shared = await SharedNode.start({ hasUsers: true, nodeArgs: ["--max-format-version=13"] });
   onTestFinished(() => shared.close());
   const codecs = [v1.CloseSpaceRequest, v1.SpaceChangeResponse] as const;
-  const close = (state: string) => shared.root.call("raft.v1.Spaces/Close", codecs, { state });
+  const close = (request: object) => shared.root.call("raft.v1.Spaces/Close", codecs, request);
 
-  await expect(close("target")).rejects.toThrow("allows at most 13");
-  await close("fenced");
+  await expect(close({ state: "target" })).rejects.toThrow("allows at most 13");
+  await close(closing);
 
   expect((await shared.node.status()).formatVersionUsed).toBe(15);
 });

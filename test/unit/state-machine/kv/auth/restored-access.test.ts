@@ -1,5 +1,10 @@
 import { assert, describe, expect, it } from "vitest";
-import { RESTORE_PLAN } from "../../../../../src/model/closure.ts";
+import {
+  closureOf,
+  RESTORE_PLAN,
+  storedClosure,
+  withReason,
+} from "../../../../../src/model/closure.ts";
 import { type Gate, NEVER_CLOSED } from "../../../../../src/model/keyspaces.ts";
 import { isBeingRestored } from "../../../../../src/model/restore-gate.ts";
 import { accessDifferences } from "../../../../../src/state-machine/kv/auth/access-differences.ts";
@@ -55,6 +60,8 @@ function gated(state: AuthState, gate: Partial<Gate>, keyspace = BLUE): AuthStat
   const attempt = state.gateOf(keyspace).attempt + 1;
   return state.withGate(keyspace, { ...NEVER_CLOSED, attempt, ...gate });
 }
+
+const reasonsOf = (state: AuthState): readonly string[] => closureOf(state.gateOf(BLUE)).reasons;
 
 function restore(saved: AuthState, present: AuthState, choices: Partial<AccessChoices> = {}) {
   const sources = {
@@ -232,6 +239,38 @@ describe("the tenants of a restored cluster", () => {
     expect(isBeingRestored(state.gateOf(BLUE))).toBe(text === "tenant restore");
     expect(said).toContain(text);
     expect(said.includes(BLUE)).toBe(text !== "");
+  });
+
+  it.each([
+    ["suspension", ["incomplete", "suspended"]],
+    ["fence", ["fenced", "incomplete"]],
+  ])("stay incomplete beside a present %s", (plan, reasons) => {
+    const backup = gated(SAVED, { state: "target" });
+    const { state, said } = restore(backup, gated(backup, { state: "fenced", plan }));
+
+    expect(reasonsOf(state)).toEqual(reasons);
+    expect(said.includes("are fenced")).toBe(plan === "fence");
+  });
+
+  it("stay closed if the backup has another tenant of their name, in every such restore", () => {
+    const second = after(AuthState.EMPTY, tenant("blue", 2));
+    const { state, said } = restore(SAVED, second);
+    const ended = withReason(closureOf(state.gateOf(BLUE)), "foreign", false);
+    const reopened = gated(state, storedClosure(ended));
+
+    expect(reasonsOf(state)).toEqual(["foreign"]);
+    expect(said).toMatch(/keys of other tenants.*reopen --tenant.*: tenants\/blue\/$/m);
+    expect(reasonsOf(reopened)).toEqual([]);
+    expect(reasonsOf(restore(SAVED, reopened).state)).toEqual(["foreign"]);
+    expect(reasonsOf(restore(state, reopened).state)).toEqual(["foreign"]);
+    expect(reasonsOf(restore(second, state).state)).toEqual([]);
+    expect(reasonsOf(restore(reopened, reopened).state)).toEqual([]);
+  });
+
+  it("stay open for a recreated user that has regained its retained keys", () => {
+    const present = after(SAVED, { type: "deleteUser", name: "blue" }, tenant("blue", 2));
+
+    expect(restore(SAVED, present).state.gates.size).toBe(0);
   });
 
   it("stay fenced if they were deleted after their move, and so does a whole cluster", () => {
