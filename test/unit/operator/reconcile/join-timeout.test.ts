@@ -354,6 +354,18 @@ describe("a missing voter after the join timeout", () => {
     expect(world.voterIds).toEqual([1, 2, 4]);
   });
 
+  it("keeps its claim if admission has chosen the StorageClass", async () => {
+    const storage = { ...DELETE.storage, storageClassName: "fast" };
+    const world = await ReplacementWorld.start({ replicas: 2, storage });
+    world.areClaimsFromTemplate = true;
+    world.admit = (claim) => ({ ...claim, storageClassName: MISSING_CLASS });
+    await scale(world, 3);
+    const claim = world.volumes.get(2)?.uid;
+    await settle(world, LATER);
+    expect(claim).toBeDefined();
+    expect(world.volumes.get(2)?.uid).toBe(claim);
+  });
+
   it("gets a new claim at once if its own waits for another StorageClass", async () => {
     const storage = { ...DELETE.storage, storageClassName: "fast" };
     const world = await ReplacementWorld.start({ replicas: 2, storage });

@@ -21,6 +21,7 @@ export const MISSING_CLASS = "missing";
 
 /** A FakeWorld whose claims have a StorageClass, whose disks can fail, and whose scrubs pass. */
 export class ReplacementWorld extends FakeWorld {
+  areClaimsFromTemplate = false;
   /** By uid of the volume. */
   readonly claims: Map<string, Claim> = new Map();
   /** By uid of the volume, how the process on it keeps exiting. */
@@ -148,7 +149,8 @@ export class ReplacementWorld extends FakeWorld {
           const { storageClassName, bytes } = this.claims.get(volume.uid) ?? this.template;
           const isUnused = storageClassName === MISSING_CLASS;
           const sizes = { requestedBytes: bytes, bytes: isUnused ? null : bytes };
-          return { ...volume, ...sizes, claim: { storageClassName, isUnused } };
+          const origin = this.areClaimsFromTemplate ? { isFromTemplate: true } : {};
+          return { ...volume, ...sizes, claim: { storageClassName, isUnused, ...origin } };
         }),
       }
     );
