@@ -109,8 +109,9 @@ export class KvCompactor implements Disposable {
     const held = Math.max(restoring, beyondRevisions(ruler, bounds));
     const beyond = this.#window.look({ atMs, revision }, bounds, ruler);
     void times?.keep(this.#window.marks);
-    const limit = isBounded(bounds) && node.isLeader() ? restoring : 0;
-    const forSpace = cut?.look({ atMs, revision, compacted, limit }) ?? 0;
+    const isAutomatic = isBounded(bounds);
+    const limit = isAutomatic && node.isLeader() ? restoring : 0;
+    const forSpace = cut?.look({ atMs, revision, compacted, limit, isAutomatic }) ?? 0;
     const due = Math.max(Math.min(beyond, held), forSpace, compaction.revision);
     const swept = compaction.sweptRevision;
     const allowed = readers?.limit({ atMs, revision, swept, due }) ?? due;

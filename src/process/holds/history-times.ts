@@ -13,8 +13,8 @@ export interface HistoryTimesDependencies {
 }
 
 /**
- * Keeps the ages of the revisions on the volume, so that a restart does not postpone the compaction
- * by age. Without the file, the history is only compacted later.
+ * Keeps the ages of the revisions on the volume, so that a restart does not postpone a compaction.
+ * Without the file, the history is only compacted later.
  */
 export class HistoryTimes {
   readonly #file: SideFile;
@@ -23,8 +23,12 @@ export class HistoryTimes {
   #writing: Promise<void> | null = null;
   #hasFailed = false;
 
-  constructor(place: Omit<SideFile, "name">, dependencies: HistoryTimesDependencies) {
-    this.#file = { ...place, name: "times" };
+  constructor(
+    place: Omit<SideFile, "name">,
+    dependencies: HistoryTimesDependencies,
+    name: SideFile["name"] = "times",
+  ) {
+    this.#file = { ...place, name };
     this.#dependencies = dependencies;
   }
 

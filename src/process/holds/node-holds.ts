@@ -66,6 +66,8 @@ export function createNodeHolds(
         .flatMap(({ volumes }) => volumes)
         .filter(({ nodeId }) => peers().includes(nodeId)),
   });
-  const cut = new SpaceCut({ machine, volumes: wait, clock, logger });
-  return { shared, wait, cut, times: new HistoryTimes(place, { clock, logger, wallMs: Date.now }) };
+  const ofTimes = { clock, logger, wallMs: Date.now };
+  const recent = new HistoryTimes(place, ofTimes, "recent");
+  const cut = new SpaceCut({ machine, volumes: wait, times: recent, clock, logger });
+  return { shared, wait, cut, times: new HistoryTimes(place, ofTimes) };
 }

@@ -8,7 +8,7 @@ export interface SideFile {
   readonly dataDir: string;
   readonly clusterId: string;
   /** The file is `history-NAME.json`, and has a list of that name. */
-  readonly name: "holds" | "times";
+  readonly name: "holds" | "times" | "recent";
 }
 
 function pathOf({ dataDir, name }: SideFile): string {

@@ -3,6 +3,7 @@ import { HistoryWindow } from "../../state-machine/kv/history-window.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
+import type { HistoryTimes } from "./history-times.ts";
 import type { ReaderWait } from "./reader-wait.ts";
 
 /** A kube-apiserver keeps this much history, so its clients are used to it. */
@@ -14,6 +15,8 @@ const COUNT_PAUSE_MS = 5;
 export interface SpaceCutDependencies {
   readonly machine: Pick<KvStateMachine, "readRows">;
   readonly volumes: Pick<ReaderWait, "lowVolume">;
+  /** The ages for the compaction by age would not do: they are too coarse, or missing. */
+  readonly times?: Pick<HistoryTimes, "read" | "keep"> | undefined;
   readonly clock: Pick<Clock, "after">;
   readonly logger: Pick<Logger, "debug" | "warn">;
 }
@@ -24,12 +27,14 @@ export interface SpaceLook {
   readonly compacted: number;
   /** The highest revision that may be compacted for space. It is 0 unless this member leads. */
   readonly limit: number;
+  /** False while automatic compaction is off, so that no ages need to be stored. */
+  readonly isAutomatic: boolean;
 }
 
 /** Decides when the history is compacted beyond its limits, because a volume is getting full. */
 export class SpaceCut implements Disposable {
   readonly #dependencies: SpaceCutDependencies;
-  readonly #window = new HistoryWindow();
+  readonly #window: HistoryWindow;
   #freed = new FreedBytes(0);
   #counting: Disposable | null = null;
   #target = 0;
@@ -37,6 +42,7 @@ export class SpaceCut implements Disposable {
 
   constructor(dependencies: SpaceCutDependencies) {
     this.#dependencies = dependencies;
+    this.#window = new HistoryWindow(dependencies.times?.read());
   }
 
   [Symbol.dispose](): void {
@@ -50,9 +56,12 @@ export class SpaceCut implements Disposable {
 
   /** Returns the revision up to which the history must go, or 0. Call it about every second. */
   look(look: SpaceLook): number {
-    const { volumes, logger } = this.#dependencies;
+    const { volumes, times, logger } = this.#dependencies;
     const { compacted, limit } = look;
     const through = Math.min(this.#window.look(look, KEPT), limit);
+    if (look.isAutomatic) {
+      void times?.keep(this.#window.marks);
+    }
     const volume = volumes.lowVolume;
     if (volume === undefined || through <= compacted) {
       this.#target = 0;

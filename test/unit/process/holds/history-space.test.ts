@@ -1,6 +1,6 @@
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { KvCompactor } from "../../../../src/process/chores/kv-compactor.ts";
 import { KvSweeper } from "../../../../src/process/chores/kv-sweeper.ts";
 import { HistoryTimes } from "../../../../src/process/holds/history-times.ts";
@@ -27,7 +27,7 @@ class Leader implements Disposable {
   readonly #parts: readonly Disposable[];
   #applied: Promise<unknown> = Promise.resolve();
 
-  constructor(kv = new KvDriver(), times?: (clock: ManualClock) => HistoryTimes) {
+  constructor(kv = new KvDriver(), times?: (clock: ManualClock, name?: "recent") => HistoryTimes) {
     this.kv = kv;
     const propose = async (data: Uint8Array) => {
       this.#applied = this.#applied.then(() => kv.done(decodeKvCommand(data)));
@@ -48,7 +48,7 @@ class Leader implements Disposable {
       volume: () => this.volume,
       otherVolumes: () => [],
     });
-    const cut = new SpaceCut({ ...common, volumes: readers });
+    const cut = new SpaceCut({ ...common, volumes: readers, times: times?.(this.clock, "recent") });
     const limits = { bounds: () => this.bounds, formatVersion: () => 1 };
     this.#parts = [
       cut,
@@ -134,6 +134,42 @@ describe("a volume that is getting full", () => {
     expect(leader.warned).toEqual([expect.stringContaining("compacted early")]);
   });
 
+  it.each([DAY, { maxAgeSeconds: 0, maxRevisions: 1e6 }])(
+    "is relieved right after a restart, with the limits %o",
+    async (bounds) => {
+      const place = { dataDir: await createTempFolder("times-"), clusterId: "c1" };
+      const keep = vi.spyOn(HistoryTimes.prototype, "keep");
+      const stored = () => Promise.all(keep.mock.results.map(({ value }) => value));
+      onTestFinished(async () => {
+        await stored();
+        keep.mockRestore();
+        await rm(place.dataDir, { recursive: true });
+      });
+      const kv = new KvDriver();
+      const startAt = (startMs: number): Leader => {
+        const leader = new Leader(kv, (clock, name) => {
+          const wallMs = () => startMs + clock.now();
+          return new HistoryTimes(place, { clock, logger: SILENT_LOGGER, wallMs }, name);
+        });
+        leader.bounds = bounds;
+        return leader;
+      };
+      {
+        using before = startAt(0);
+        for (const seconds of [100, 400, 100]) {
+          await before.write(1000);
+          await before.pass(seconds);
+          await stored();
+        }
+      }
+
+      using after = startAt(600_000);
+      after.volume.freeBytes = 150_000;
+      // The last thousand revisions are younger than five minutes.
+      expect((await after.pass(20)).revision).toBe(2001);
+    },
+  );
+
   it.each([
     ["automatic compaction is off", UNBOUNDED_HISTORY, () => "same"],
     ["the history is only a small part of the data", DAY, (at: number) => `k${at % 990}`],
@@ -155,10 +191,11 @@ describe("the age of the history", () => {
   ])("%s", async (_what, clusterId, damage, compacted) => {
     const dataDir = await createTempFolder("times-");
     onTestFinished(() => rm(dataDir, { recursive: true, maxRetries: 10 }));
-    const timesOf = (id: string, wallMs: number) => (clock: ManualClock) =>
+    const timesOf = (id: string, wallMs: number) => (clock: ManualClock, name?: "recent") =>
       new HistoryTimes(
         { dataDir, clusterId: id },
         { clock, logger: SILENT_LOGGER, wallMs: () => wallMs },
+        name,
       );
     await timesOf(
       "c1",
