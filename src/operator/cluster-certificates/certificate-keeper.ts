@@ -1,7 +1,13 @@
 import { assertNever } from "../../utils/assert.ts";
 import { parseHostPort } from "../../utils/host-port.ts";
-import { certificateNames, type CertificateNames } from "./names.ts";
-import { type CertificateFiles, whyNotValidPair, isFor } from "./inspect.ts";
+import { certificateNames, type CertificateNames, namesIn } from "./names.ts";
+import {
+  type CertificateFiles,
+  whyNotValidPair,
+  isFor,
+  certificatesIn,
+  withoutThose,
+} from "./inspect.ts";
 import { createCa, extendCa, intactCa, issueLeaf, type KeyPair } from "./issue.ts";
 import { findChainProblem } from "../../tls/chain.ts";
 import { joinCertificates, readCertificates } from "../../tls/pem.ts";
@@ -12,9 +18,10 @@ import {
 } from "./plan-certificates.ts";
 import { expiryWarning, isCaRenewalDue, isRenewalDue } from "./validity.ts";
 import { type CaChange, heldChain, heldUntilMs } from "./ca-change.ts";
-import { readClientTrust } from "./client-authorities.ts";
+import { type ClientTrust, readClientTrust } from "./client-authorities.ts";
+import { orProblem, type Problem } from "./problem.ts";
 import type { UserCertificateState } from "./user-certificates.ts";
-import type { RaftCluster } from "../crd/api-types.ts";
+import type { Credential, RaftCluster } from "../crd/api-types.ts";
 import type { CertificateStore, StoredCertificates } from "./certificate-store.ts";
 import { podHost } from "../crd/names.ts";
 import { hasProvidedCertificates } from "../crd/provided-certificates.ts";
@@ -23,6 +30,8 @@ import { hasProvidedCertificates } from "../crd/provided-certificates.ts";
 export interface CertificateState {
   /** A sentence that says why the certificates do not match the spec, or null if they do. */
   readonly problem: string | null;
+  /** The CA that can be changed in spite of the problem, because it is not involved. */
+  readonly unaffectedCa?: Exclude<Credential, "admin-token">;
   /**
    * A sentence that says what the next certificate change waits for, or null if no change is due.
    */
@@ -82,7 +91,8 @@ interface Kept {
 
 /**
  * Keeps the certificates of a cluster valid: creates, renews and replaces them, at most one step in
- * each call.
+ * each call. The members' certificate and the CAs for clients come from different Secrets, and a
+ * problem with one of the two does not stop the other.
  */
 export async function keepCertificates(
   request: KeptCluster,
@@ -94,25 +104,19 @@ export async function keepCertificates(
   const stored = await store.read(cluster, signal);
   const held = heldChain(cluster, { stored, canRotate: members.canRotate === true, nowMs });
   const facts = { ...dependencies, stored, held };
-  const refuse = (problem: string): Kept => ({
-    state: { ...stateOf(stored, nowMs), problem },
-    files: stored,
-  });
-  const source = await readSource(request, facts, signal);
-  if (source.kind === "problem") {
-    return refuse(source.problem);
-  }
+  const read = await orProblem(readSource(request, facts, signal), signal);
   const trust = await readClientTrust(cluster, facts, signal);
-  if (trust.kind === "problem") {
-    return refuse(trust.problem);
-  }
+  const wanted = unlessClientCasAreNeeded(read, trust, stored);
+  const problems = problemsOf(wanted.kind === "problem" ? wanted.problem : null, trust.problem);
+  const source = wanted.kind === "found" ? wanted : await presentSource(cluster, facts, signal);
   const { ca, names } = source;
   const { desired, ...found } = whileCaChanges(request, facts, {
     ...trust,
     wanted: source.desired,
+    isIssued: wanted.kind === "found" && cluster.spec.tls?.issuerRef !== undefined,
   });
   const keep = (files: StoredCertificates | null, waitingFor: string | null): Kept => ({
-    state: { ...stateOf(files, nowMs), ...found, waitingFor },
+    state: { ...stateOf(files, nowMs), ...found, ...problems, waitingFor },
     files,
   });
   const write = async (own: CertificateFiles, waitingFor: string | null): Promise<Kept> => {
@@ -125,22 +129,28 @@ export async function keepCertificates(
     await store.write(cluster, files, signal);
     return keep(files, waitingFor);
   };
+  const keepLeaf = async (waitingFor: string | null): Promise<Kept> => {
+    const { clientAuthorities, otherSite } = trust.files;
+    return stored === null ||
+      (stored.clientAuthorities === clientAuthorities && stored.otherSite === otherSite)
+      ? keep(stored, waitingFor)
+      : await write(stored, waitingFor);
+  };
+  if (wanted.kind === "problem" && ca === null) {
+    return await keepLeaf(null);
+  }
   const step = planCertificates({ inForce: stored, desired, reports: members.reports, nowMs });
   switch (step.kind) {
     case "wait":
-    case "done": {
-      const waitingFor = step.kind === "wait" ? `waiting for ${step.for}` : null;
-      const { clientAuthorities, otherSite } = trust.files;
-      return stored === null ||
-        (stored.clientAuthorities === clientAuthorities && stored.otherSite === otherSite)
-        ? keep(stored, waitingFor)
-        : await write(stored, waitingFor);
-    }
+      return await keepLeaf(`waiting for ${step.for}`);
+    case "done":
+      return await keepLeaf(null);
     case "write":
       return await write(step.files, step.why);
     case "issue": {
       if (ca === null) {
-        return refuse("the Secret or issuer in spec.tls has provided no certificate");
+        const problem = "the Secret or issuer in spec.tls has provided no certificate";
+        return { state: { ...stateOf(stored, nowMs), problem }, files: stored };
       }
       const commonName = cluster.metadata.name;
       const leaf = await issueLeaf(ca, { commonName, names, nowMs });
@@ -151,16 +161,49 @@ export async function keepCertificates(
   }
 }
 
+function problemsOf(
+  ofMembers: string | null,
+  ofClients: string | null,
+): Pick<CertificateState, "problem" | "unaffectedCa"> {
+  const problem = ofMembers ?? ofClients;
+  return problem === null || (ofMembers !== null && ofClients !== null)
+    ? { problem }
+    : { problem, unaffectedCa: ofMembers === null ? "members-ca" : "users-ca" };
+}
+
+/**
+ * Refuses a new members' CA from the owner while the owner's CAs for clients are unknown. One of
+ * those may be an intermediate CA of the new one, whose clients could then pose as members.
+ */
+function unlessClientCasAreNeeded(
+  source: Source,
+  { lacksGiven, problem }: ClientTrust,
+  stored: StoredCertificates | null,
+): Source {
+  if (source.kind === "problem" || source.ca !== null || !lacksGiven || problem === null) {
+    return source;
+  }
+  const added = withoutThose(
+    certificatesIn(source.desired.roots),
+    certificatesIn(stored?.trusted ?? ""),
+  );
+  return added.length === 0 ? source : { kind: "problem", problem };
+}
+
 /** Keeps the members' certificate if the wanted CAs do not vouch for it, and says so. */
 function whileCaChanges(
-  { cluster, nextCa = "" }: KeptCluster,
+  { nextCa = "" }: KeptCluster,
   { stored, held, nowMs }: SourceFacts,
   {
     wanted,
+    isIssued,
     isUsersCaLost,
-  }: { readonly wanted: DesiredCertificates; readonly isUsersCaLost: boolean },
+  }: {
+    readonly wanted: DesiredCertificates;
+    readonly isIssued: boolean;
+    readonly isUsersCaLost: boolean;
+  },
 ): Pick<CertificateState, "caChange" | "issuerCa"> & { readonly desired: DesiredCertificates } {
-  const isIssued = cluster.spec.tls?.issuerRef !== undefined;
   const issuerCa = isIssued ? { issuerCa: wanted.roots } : {};
   const users = isUsersCaLost ? (["users-ca"] as const) : [];
   const isChanged = held && findChainProblem(held, readCertificates(wanted.roots), nowMs) !== null;
@@ -182,18 +225,18 @@ function whileCaChanges(
   };
 }
 
-type Source =
-  | { readonly kind: "problem"; readonly problem: string }
-  | {
-      readonly kind: "found";
-      readonly desired: DesiredCertificates;
-      /**
-       * The CA with which the operator issues certificates. Null if they come from the user's
-       * Secret or from cert-manager.
-       */
-      readonly ca: KeyPair | null;
-      readonly names: CertificateNames;
-    };
+interface FoundSource {
+  readonly kind: "found";
+  readonly desired: DesiredCertificates;
+  /**
+   * The CA with which the operator issues certificates. Null if they come from the user's Secret or
+   * from cert-manager.
+   */
+  readonly ca: KeyPair | null;
+  readonly names: CertificateNames;
+}
+
+type Source = FoundSource | Problem;
 
 interface SourceFacts {
   readonly store: CertificateStore;
@@ -266,6 +309,29 @@ async function readCa(
     ca,
     names,
   };
+}
+
+/**
+ * Stands in for a source that cannot be used. The members keep their CAs and their names. If the
+ * cluster's own CA has signed their certificate, it goes on renewing it.
+ */
+async function presentSource(
+  cluster: RaftCluster,
+  { store, stored, nowMs }: SourceFacts,
+  signal: AbortSignal,
+): Promise<FoundSource> {
+  const roots = stored?.trusted ?? "";
+  const [leaf] = certificatesIn(stored?.certificate ?? "");
+  if (leaf !== undefined && isRenewalDue(leaf, nowMs)) {
+    const found = await orProblem(store.readCa(cluster, signal), signal);
+    const ca = found === null || "problem" in found ? null : intactCa(found);
+    const [root] = certificatesIn(ca?.certificate ?? "");
+    const canRenew = root !== undefined && root.notAfterMs > leaf.notAfterMs;
+    if (canRenew && leaf.x509.verify(root.x509.publicKey)) {
+      return { kind: "found", desired: { roots, leaf: "issue" }, ca, names: namesIn(leaf) };
+    }
+  }
+  return { kind: "found", desired: { roots, leaf: "keep" }, ca: null, names: { dns: [], ips: [] } };
 }
 
 export function createMembersCa({ metadata }: RaftCluster, nowMs: number): Promise<KeyPair> {

@@ -1,43 +1,79 @@
-import { type Certificate, writeCertificates } from "../../tls/pem.ts";
+import { writeCertificates } from "../../tls/pem.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { CertificateStore, StoredCertificates } from "./certificate-store.ts";
-import { readField } from "./inspect.ts";
+import { certificatesIn, withoutThose } from "./inspect.ts";
+import { orProblem, type Problem } from "./problem.ts";
 import { isUsersCa, keepUsersCa } from "./user-certificates.ts";
 
 export const OTHER_USERS_KEY = "users-ca.crt";
 const TEXT_LENGTH_MAX = 256 * 1024;
 
-type Problem = { readonly kind: "problem"; readonly problem: string };
-
-interface ClientTrust {
-  readonly kind: "found";
+export interface ClientTrust {
   readonly files: Pick<StoredCertificates, "clientAuthorities" | "otherSite">;
   /** True if the Secret of the users' CA was missing, although the members trust such a CA. */
   readonly isUsersCaLost: boolean;
+  /** Why the files are not what the spec asks for, or null if they are. */
+  readonly problem: string | null;
+  /** True if the Secret of `authoritySecretName` cannot be used. */
+  readonly lacksGiven: boolean;
 }
+
+interface TrustFacts {
+  readonly store: CertificateStore;
+  readonly stored: StoredCertificates | null;
+  readonly nowMs: number;
+}
+
+interface GivenCas {
+  readonly given?: string;
+}
+
+interface OtherSiteCas {
+  readonly members?: string;
+  readonly users?: string;
+}
+
+type Found<T> = T & { readonly kind: "found" };
+type Combined = Found<Pick<ClientTrust, "files" | "isUsersCaLost">>;
 
 /**
  * Returns the CAs that members trust for client certificates: those named in the spec, and the CA
  * with which the operator issues client certificates to users.
+ *
+ * While one of their Secrets cannot be used, the stored CAs stay as they are, because they do not
+ * tell which Secret each has come from. If none are stored, the usable Secrets are enough: two new
+ * sites could otherwise wait for each other's CAs forever.
  */
 export async function readClientTrust(
   cluster: RaftCluster,
-  facts: {
-    readonly store: CertificateStore;
-    readonly stored: StoredCertificates | null;
-    readonly nowMs: number;
-  },
+  facts: TrustFacts,
   signal: AbortSignal,
-): Promise<ClientTrust | Problem> {
-  const given = await readGiven(cluster, facts.store, signal);
-  const other = await readOtherSite(cluster, facts.store, signal);
-  if (given.kind === "problem") {
-    return given;
+): Promise<ClientTrust> {
+  const { store, stored } = facts;
+  const given = await orProblem(readGiven(cluster, store, signal), signal);
+  const other = await orProblem(readOtherSite(cluster, store, signal), signal);
+  const unusable = [given, other].find((one) => one.kind === "problem");
+  const lacksGiven = given.kind === "problem";
+  const usable = { ...(!lacksGiven && given), ...(other.kind === "found" && other) };
+  const combine = (): Promise<Combined> => withUsersCa(cluster, { ...facts, ...usable }, signal);
+  if (stored === null) {
+    return { ...(await combine()), problem: unusable?.problem ?? null, lacksGiven };
   }
-  if (other.kind === "problem") {
-    return other;
+  const found = unusable ?? (await orProblem(combine(), signal));
+  if (found.kind === "found") {
+    return { ...found, problem: null, lacksGiven };
   }
-  const named = [given.text, other.users].filter((text) => text !== undefined);
+  const { clientAuthorities, otherSite } = stored;
+  const files = { clientAuthorities, ...(otherSite !== undefined && { otherSite }) };
+  return { files, isUsersCaLost: false, problem: found.problem, lacksGiven };
+}
+
+async function withUsersCa(
+  cluster: RaftCluster,
+  facts: TrustFacts & GivenCas & OtherSiteCas,
+  signal: AbortSignal,
+): Promise<Combined> {
+  const named = [facts.given, facts.users].filter((text) => text !== undefined);
   const before = facts.stored?.clientAuthorities ?? null;
   const inUse = withoutThose(certificatesIn(before ?? ""), certificatesIn(named.join("\n")));
   const own =
@@ -46,7 +82,7 @@ export async function readClientTrust(
       : await keepUsersCa(cluster, { ...facts, inUse }, signal);
   const texts = [...named, ...(own === null ? [] : [own.trusted])];
   const clientAuthorities = texts.length === 0 ? null : texts.join("\n");
-  const otherSite = other.members === undefined ? {} : { otherSite: other.members };
+  const otherSite = facts.members === undefined ? {} : { otherSite: facts.members };
   const isUsersCaLost = own?.isReplacement === true;
   return { kind: "found", files: { clientAuthorities, ...otherSite }, isUsersCaLost };
 }
@@ -55,14 +91,14 @@ async function readGiven(
   cluster: RaftCluster,
   store: CertificateStore,
   signal: AbortSignal,
-): Promise<{ readonly kind: "found"; readonly text?: string } | Problem> {
+): Promise<Found<GivenCas> | Problem> {
   const name = cluster.spec.tls?.client?.authoritySecretName;
   if (name === undefined) {
     return { kind: "found" };
   }
   const text = (await store.readUserSecret(cluster, name, signal))?.["ca.crt"] ?? "";
   return certificatesIn(text, TEXT_LENGTH_MAX).length > 0
-    ? { kind: "found", text }
+    ? { kind: "found", given: text }
     : {
         kind: "problem",
         problem: `the Secret ${name} of spec.tls.client.authoritySecretName must have the certificates of CAs in PEM as ca.crt`,
@@ -73,9 +109,7 @@ async function readOtherSite(
   cluster: RaftCluster,
   store: CertificateStore,
   signal: AbortSignal,
-): Promise<
-  { readonly kind: "found"; readonly members?: string; readonly users?: string } | Problem
-> {
+): Promise<Found<OtherSiteCas> | Problem> {
   const name = cluster.spec.tls?.client?.otherSiteSecretName;
   if (name === undefined) {
     return { kind: "found" };
@@ -97,14 +131,4 @@ async function readOtherSite(
     return { kind: "problem", problem };
   }
   return { kind: "found", members: writeCertificates(members), users: writeCertificates(users) };
-}
-
-/** Returns none if the text is too long, or has a PEM block that is not a valid certificate. */
-function certificatesIn(text: string, lengthMax = Infinity): readonly Certificate[] {
-  const found = text.length < lengthMax ? readField("ca.crt", text) : "too long";
-  return typeof found === "string" ? [] : found;
-}
-
-function withoutThose(all: readonly Certificate[], those: readonly Certificate[]): Certificate[] {
-  return all.filter((one) => !those.some(({ fingerprint }) => fingerprint === one.fingerprint));
 }

@@ -205,3 +205,16 @@ function dnsNamesOf(subjectAltName: string | undefined): readonly string[] {
     .filter((entry) => entry.startsWith("DNS:"))
     .map((entry) => entry.slice("DNS:".length).toLowerCase());
 }
+
+/** Returns none if the text is too long, or has a PEM block that is not a valid certificate. */
+export function certificatesIn(text: string, lengthMax = Infinity): readonly Certificate[] {
+  const found = text.length < lengthMax ? readField("ca.crt", text) : "too long";
+  return typeof found === "string" ? [] : found;
+}
+
+export function withoutThose(
+  all: readonly Certificate[],
+  those: readonly Certificate[],
+): Certificate[] {
+  return all.filter((one) => !those.some(({ fingerprint }) => fingerprint === one.fingerprint));
+}

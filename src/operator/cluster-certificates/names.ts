@@ -1,4 +1,5 @@
 import { isIP } from "node:net";
+import type { Certificate } from "../../tls/pem.ts";
 import { MEMBERS_MAX } from "../crd/api-types.ts";
 import { clientServiceName, peerServiceName, podName } from "../crd/names.ts";
 
@@ -52,6 +53,14 @@ export function certificateNames(
     ips: [...new Set(["127.0.0.1", "::1", ...extraIps])],
   };
   return { kind: "names", names };
+}
+
+/** Returns the names in a certificate that the operator has issued, which never need quoting. */
+export function namesIn({ x509 }: Certificate): CertificateNames {
+  const entries = x509.subjectAltName?.split(", ") ?? [];
+  const after = (label: string): string[] =>
+    entries.filter((entry) => entry.startsWith(label)).map((entry) => entry.slice(label.length));
+  return { dns: after("DNS:"), ips: after("IP Address:").map(canonicalAddress) };
 }
 
 function whyNotValidExtraNames(names: readonly string[]): string | null {

@@ -1,6 +1,6 @@
 import { assert } from "../../utils/assert.ts";
 import { findChainProblem } from "../../tls/chain.ts";
-import { whyNotUsable, readField, type CertificateFiles } from "./inspect.ts";
+import { whyNotUsable, readField, withoutThose, type CertificateFiles } from "./inspect.ts";
 import type { KeyPair } from "./issue.ts";
 import { LAST_RESORT } from "./lifetimes.ts";
 import { readCertificates, writeCertificates, type Certificate } from "../../tls/pem.ts";
@@ -103,7 +103,7 @@ function nextStep(
   nowMs: number,
 ): CertificateStep {
   const { roots } = desired;
-  const added = without(roots, trusted);
+  const added = withoutThose(roots, trusted);
   if (added.length > 0) {
     return {
       kind: "write",
@@ -115,7 +115,7 @@ function nextStep(
   if (why !== null) {
     return changeLeaf(desired.leaf, files.trusted, why);
   }
-  const dropped = without(trusted, roots);
+  const dropped = withoutThose(trusted, roots);
   return dropped.length === 0
     ? { kind: "done", renewAtMs: renewalTimeMs(leaf) }
     : {
@@ -213,14 +213,6 @@ function findAwaited(current: Current, { reports, nowMs }: CertificateState): st
 
 function isSame(one: ReadonlySet<string>, other: ReadonlySet<string>): boolean {
   return one.size === other.size && [...one].every((value) => other.has(value));
-}
-
-function without(
-  certificates: readonly Certificate[],
-  others: readonly Certificate[],
-): readonly Certificate[] {
-  const known = new Set(others.map(({ fingerprint }) => fingerprint));
-  return certificates.filter(({ fingerprint }) => !known.has(fingerprint));
 }
 
 function fingerprintsOf(certificates: readonly Certificate[]): string {

@@ -1,14 +1,19 @@
 import { memberCertificates } from "../../../../src/operator/facts/member-certificates.ts";
 import { createHash, X509Certificate } from "node:crypto";
-import { beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import type { NodeTls } from "../../../../src/operator/facts/admin-client.ts";
-import { createCa, issueLeaf } from "../../../../src/operator/cluster-certificates/issue.ts";
+import {
+  createCa,
+  issueLeaf,
+  type KeyPair,
+} from "../../../../src/operator/cluster-certificates/issue.ts";
 import type { ClusterObservation } from "../../../../src/operator/facts/ask.ts";
 import {
   type CertificateState,
   keepCertificates,
 } from "../../../../src/operator/cluster-certificates/certificate-keeper.ts";
 import { keepUsersCa } from "../../../../src/operator/cluster-certificates/user-certificates.ts";
+import { HostError } from "../../../../src/operator/crd/host-error.ts";
 import { findChainProblem } from "../../../../src/tls/chain.ts";
 import { readCertificates } from "../../../../src/tls/pem.ts";
 import { MemoryCertificates } from "../../../support/memory-certificates.ts";
@@ -111,6 +116,103 @@ describe("the certificates of a cluster", () => {
 
     expect(store.files?.certificate).not.toBe(first?.certificate);
     expect(store.files?.trusted).toBe(first?.trusted);
+  });
+
+  describe("while an input is unusable", () => {
+    const client = { authoritySecretName: "people", otherSiteSecretName: "other" };
+    const newCa = async (commonName: string) => (await createCa({ commonName, nowMs })).certificate;
+    const leafNow = () => readCertificates(store.files?.certificate ?? "")[0]!;
+    const refusal = new HostError("it is refused", { code: "FORBIDDEN", what: "secrets" });
+    const provide = async (ca: KeyPair): Promise<string> => {
+      const names = { dns: [`*.demo-peers.${sampleCluster().metadata.namespace}.svc`], ips: [] };
+      const { certificate, key } = await issueLeaf(ca, { commonName: "db", names, nowMs });
+      store.userSecrets.set("mine", {
+        "tls.crt": certificate,
+        "tls.key": key,
+        "ca.crt": ca.certificate,
+      });
+      tls = { client, secretName: "mine" };
+      return certificate;
+    };
+
+    beforeEach(async () => {
+      tls = { client, additionalNames: ["db.example.com", "fd00::7"] };
+      store.userSecrets.set("people", { "ca.crt": await newCa("people") });
+      store.userSecrets.set("other", {
+        "ca.crt": await newCa("west"),
+        "users-ca.crt": await newCa("users of west"),
+      });
+      await settle();
+    });
+
+    it.each<[string, () => unknown]>([
+      ["the other site's Secret is missing", () => store.userSecrets.delete("other")],
+      [
+        "the other site's Secret is damaged",
+        () => store.userSecrets.set("other", { "ca.crt": "?" }),
+      ],
+      ["the clients' CA is missing", () => store.userSecrets.delete("people")],
+      [
+        "no named Secret can be read",
+        () => vi.spyOn(store, "readUserSecret").mockRejectedValue(refusal),
+      ],
+      ["the users' CA cannot be read", () => vi.spyOn(store, "readOwn").mockRejectedValue(refusal)],
+      ["their future Secret is missing", () => (tls = { client, secretName: "mine" })],
+      [
+        "their future issuer is silent",
+        () =>
+          (tls = { client, issuerRef: { name: "i", kind: "Issuer", group: "cert-manager.io" } }),
+      ],
+      ["an additional name is invalid", () => (tls = { client, additionalNames: ["a b"] })],
+    ])("are renewed with the same trust and names if %s", async (_what, damage) => {
+      const { certificate: _certificate, key: _key, ...trust } = store.files!;
+      const names = leafNow().x509.subjectAltName;
+      damage();
+
+      // The second renewal comes after the certificate has expired.
+      for (const days of [65, 100]) {
+        nowMs += days * DAY_MS;
+        expect(await settle()).toMatchObject({ problem: expect.any(String), warning: null });
+        expect(leafNow().notAfterMs).toBeGreaterThan(nowMs + 89 * DAY_MS);
+        expect(leafNow().x509.subjectAltName).toBe(names);
+        expect(store.files).toMatchObject(trust);
+      }
+    });
+
+    it("are created without the other site's Secret", async () => {
+      store.files = null;
+      store.userSecrets.delete("other");
+
+      expect((await settle()).problem).toContain("otherSiteSecretName");
+      expect(await store.read()).toMatchObject({
+        clientAuthorities: store.userSecrets.get("people")?.["ca.crt"],
+      });
+    });
+
+    it("follow the owner's Secret without the clients' CA, but not to a new CA", async () => {
+      const ca = await createCa({ commonName: "corporate", nowMs });
+      await provide(ca);
+      await settle();
+      store.userSecrets.delete("people");
+
+      const certificate = await provide(ca);
+      await settle();
+      await provide(await createCa({ commonName: "people and members", nowMs }));
+
+      expect((await settle()).problem).toContain("authoritySecretName");
+      expect(store.files).toMatchObject({ certificate, trusted: ca.certificate });
+    });
+
+    it("drop a CA for clients without the owner's Secret, and keep that certificate", async () => {
+      const certificate = await provide(await createCa({ commonName: "corporate", nowMs }));
+      await settle();
+      store.userSecrets.delete("mine");
+      tls = { secretName: "mine" };
+      nowMs += 65 * DAY_MS;
+
+      expect((await settle()).problem).toContain("does not exist");
+      expect(store.files).toMatchObject({ certificate, clientAuthorities: null });
+    });
   });
 
   const chainProblem = (certificate = "", trusted = ""): string | null =>
