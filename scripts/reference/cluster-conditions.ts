@@ -549,7 +549,7 @@ export const CLUSTER_CONDITIONS: {
           "Wait a few minutes. If the message keeps naming a member, check that it is reachable, and read its log.",
         ],
         SecretUnusable: [
-          "A Secret cannot be used, so the members keep their earlier certificates.",
+          "A Secret cannot be used, so the members keep what they have loaded from it. Certificates from the operator are still renewed.",
           "Correct the Secret or the issuer that the message names.",
         ],
       },

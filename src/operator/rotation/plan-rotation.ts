@@ -114,9 +114,9 @@ function awaitedMembers(
   isDone: (node: NodeStatus, facts: RotationFacts) => boolean,
   task: string,
 ): string | null {
-  const { pods, certificateState } = facts.observation;
-  const problem = certificateState?.problem ?? null;
-  if (problem !== null && rotatesCa(facts)) {
+  const { pods } = facts.observation;
+  const problem = whyNotChangeCas(facts);
+  if (problem !== null) {
     return `the certificates cannot be changed: ${problem}`;
   }
   // A deleted pod serves until it stops. If it does not respond, its Kubernetes node may be gone.
@@ -186,7 +186,7 @@ function awaitedSecrets(facts: RotationFacts): string | null {
   const state = observation.certificateState;
   return behind.length > 0
     ? `waiting for the Secrets of ${behind.length} of ${users.length} RaftUsers: ${listOf(behind)}`
-    : (state?.problem ?? state?.users?.problem ?? state?.users?.waitingFor ?? null);
+    : (whyNotChangeCas(facts) ?? state?.users?.problem ?? state?.users?.waitingFor ?? null);
 }
 
 function awaitedClients(facts: RotationFacts): string | null {
@@ -232,6 +232,14 @@ function passwordWarning({ next, users }: RotationFacts): string {
 function usersBehind(facts: RotationFacts): readonly UserProgress[] {
   const users = rotatesCa(facts) ? (facts.users ?? []) : [];
   return users.filter(({ rotationId }) => rotationId !== facts.rotation.id);
+}
+
+function whyNotChangeCas({ observation, next }: RotationFacts): string | null {
+  const { problem = null, unaffectedCa } = observation.certificateState ?? {};
+  const isAffected =
+    (next.membersCa !== null && unaffectedCa !== "members-ca") ||
+    (next.usersCa !== null && unaffectedCa !== "users-ca");
+  return isAffected ? problem : null;
 }
 
 function rotatesCa({ next }: RotationFacts): boolean {

@@ -127,7 +127,7 @@ export class RotationRound {
     const { credentials = [], cause = "", continuesAtMs = null } = state?.caChange ?? {};
     const { continuesAt: _earlier, ...timeless } = rotation;
     if (!credentials.some((one) => rotation.credentials.includes(one))) {
-      return state?.problem === null ? timeless : rotation;
+      return state?.problem === null || state?.unaffectedCa === "members-ca" ? timeless : rotation;
     }
     const deadline = continuesAtMs === null ? {} : { continuesAt: rfc3339(continuesAtMs) };
     return { ...timeless, cause, ...deadline };

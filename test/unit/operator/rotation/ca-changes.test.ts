@@ -124,6 +124,27 @@ describe("the CAs of the other site", () => {
     },
   );
 
+  it("stay trusted without their Secret, while a lost members' CA is replaced", async () => {
+    const other = await trustOther();
+    world.certificates.userSecrets.delete("other");
+    world.certificates.authority = null;
+    expect(await world.settle()).toBe("WaitingForClients");
+    const { trusted, token } = world.newClient();
+
+    world.ask("skip-client-wait");
+    expect(await world.settle()).toBe("Complete");
+    expect(world.refusals({ ...other.newClient(), trusted, token })).toEqual([]);
+  });
+
+  it("are needed for a rotation of the users' CA, which says so", async () => {
+    await trustOther();
+    world.certificates.userSecrets.delete("other");
+    world.ask(null, "all");
+
+    expect(await world.settle()).toBe("Trusting");
+    expect(world.message).toContain("the Secret other of");
+  });
+
   it("stay trusted through a rotation, which says what that site needs", async () => {
     const other = await trustOther();
     world.ask(null, "all");
