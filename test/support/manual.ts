@@ -40,6 +40,7 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   "trust east west": "the same",
   "--context west --dry-run": "the same",
   "delete raftmirror from-east": "the same",
+  "ca west other-site": "needs a lost site; test/integration/local/failback.test.ts runs it",
   "--source-is-gone": "needs a lost primary; `npm run mirror` has one",
   "raftuser/vc1-moved": "needs two shared clusters; a scenario moves a tenant in this way",
   "raftmirror/vc1": "the same",

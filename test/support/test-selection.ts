@@ -83,6 +83,7 @@ export const FULL_ONLY: readonly string[] = [
   "test/integration/local/custom-backups.test.ts",
   "test/integration/local/damaged-member.test.ts",
   "test/integration/local/everyday.test.ts",
+  "test/integration/local/failback.test.ts",
   "test/integration/local/failed-start.test.ts",
   "test/integration/local/local-commands.test.ts",
   "test/integration/local/recovery-crashes.test.ts",
