@@ -119,6 +119,7 @@ export class RaftNode {
       signal: options.signal,
       failsFast: options.failsFast,
       onLateResult: options.onLateResult,
+      premise: options.premise,
     });
     this.#parts.router.wake();
     const { index, term, result } = await proposal.answer;

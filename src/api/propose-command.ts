@@ -33,7 +33,8 @@ export interface ProposedCommand {
   readonly result: KvResult;
 }
 
-export interface ProposalCall extends Pick<RequestOptions, "failsFast" | "onLateResult"> {
+export interface ProposalCall
+  extends Pick<RequestOptions, "failsFast" | "onLateResult" | "premise"> {
   readonly deadlineMs: number;
   /** The caller whose permissions every member checks, or null while authentication is off. */
   readonly caller: Caller | null;
@@ -53,7 +54,7 @@ export interface ProposalCall extends Pick<RequestOptions, "failsFast" | "onLate
  */
 export async function proposeCommand(
   command: KvCommand,
-  { deadlineMs, caller, peer, trace, failsFast, onLateResult }: ProposalCall,
+  { deadlineMs, caller, peer, trace, failsFast, onLateResult, premise }: ProposalCall,
   dependencies: {
     readonly node: Pick<ServedNode, "propose" | "position">;
     readonly headers: ResponseHeaders;
@@ -70,7 +71,13 @@ export async function proposeCommand(
     try {
       // The client's abort signal is deliberately not passed to Raft, so cancelling the gRPC call
       // does not withdraw the proposal.
-      outcome = await node.propose(data, { deadlineMs, client: peer, failsFast, onLateResult });
+      outcome = await node.propose(data, {
+        deadlineMs,
+        client: peer,
+        failsFast,
+        onLateResult,
+        premise,
+      });
     } catch (error) {
       if (attempt >= ATTEMPTS_MAX || !hasLostItsPlace(error)) {
         auditFailure(audited, error);

@@ -34,8 +34,8 @@ export type ServedNode = Pick<
  */
 export function servedNodeOf(node: RaftNode): ServedNode {
   return {
-    propose: (data, { deadlineMs, signal, client, failsFast = true, onLateResult }) =>
-      node.propose(data, { deadlineMs, signal, client, failsFast, onLateResult }),
+    propose: (data, { deadlineMs, signal, client, failsFast = true, onLateResult, premise }) =>
+      node.propose(data, { deadlineMs, signal, client, failsFast, onLateResult, premise }),
     read: ({ deadlineMs, signal, failsFast = true }) =>
       node.read({ deadlineMs, signal, failsFast }),
     query: (request, options) => node.query(request, options),

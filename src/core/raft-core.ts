@@ -130,6 +130,11 @@ export class RaftCore {
     return this.#rawNode.proposeEntries(proposals);
   }
 
+  /** Returns all entries after `index`, or null if they are compacted, damaged or too large. */
+  entriesAfter(index: LogIndex, maxBytes: number): readonly Entry[] | null {
+    return this.#rawNode.entriesAfter(index, maxBytes);
+  }
+
   proposeConfChange(proposal: {
     readonly context: Uint8Array;
     readonly change: ConfChangeRequest;

@@ -2,6 +2,7 @@ import { type ProposalDropReason, RaftError } from "../core/errors.ts";
 import type { FormatAgreement } from "../core/members/format-agreement.ts";
 import type { TransferRequest } from "../core/leadership/leadership-transfers.ts";
 import { planMembershipChange } from "../core/members/membership.ts";
+import type { Premise } from "../core/requests/premise.ts";
 import type { PendingProposal, Proposals } from "../core/requests/proposals.ts";
 import type { RaftCore } from "../core/raft-core.ts";
 import { planTransfer } from "../core/leadership/transfer-plan.ts";
@@ -9,6 +10,9 @@ import type { DropReason, Entry, NodeId } from "../raft/index.ts";
 import type { Storage } from "../storage/types.ts";
 import { assertNever } from "../utils/assert.ts";
 import type { ApplicationInput } from "./application-input.ts";
+
+/** The most bytes of the log that are read to check a premise. */
+const PREMISE_BYTES_MAX = 256 * 1024 * 1024;
 
 export type ConfigChangeInput = Extract<ApplicationInput, { readonly kind: "configChange" }>;
 
@@ -88,6 +92,12 @@ export class ProposalRouter {
       entriesMax: this.#options.batchEntriesMax,
       bytesMax: this.#options.batchBytesMax,
     });
+    const [first] = batch;
+    const refusal = first?.premise === undefined ? null : this.#whyNotRelyOn(first.premise);
+    if (first !== undefined && refusal !== null) {
+      proposals.refuse(first, refusal);
+      return;
+    }
     const result = core.propose(batch);
     switch (result.kind) {
       case "appended":
@@ -169,6 +179,23 @@ export class ProposalRouter {
       core.transferLeader(target);
     }
     return target;
+  }
+
+  #whyNotRelyOn({ index, isBrokenBy }: Premise): RaftError | null {
+    const { core } = this.#dependencies;
+    const { role, leader } = core.status();
+    if (role !== "leader") {
+      return createDropped("forwardingDisabled", leader);
+    }
+    const holds = core
+      .entriesAfter(index, PREMISE_BYTES_MAX)
+      ?.every(({ type, data }) => type !== "normal" || data.length === 0 || !isBrokenBy(data));
+    return holds === true
+      ? null
+      : new RaftError(
+          `the state at index ${index}, from which the proposal was computed, may have changed: try again`,
+          { code: "PROPOSAL_DROPPED", reason: "overwritten" },
+        );
   }
 
   #routeDropped(batch: readonly PendingProposal[], reason: DropReason): void {

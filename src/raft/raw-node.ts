@@ -473,6 +473,13 @@ export class RawNode {
     return describeStatus(this.#raft);
   }
 
+  /** Returns all entries after `index`, or null if they are compacted, damaged or too large. */
+  entriesAfter(index: LogIndex, maxBytes: number): readonly Entry[] | null {
+    const { log } = this.#raft;
+    const entries = log.entriesFrom(index + 1, maxBytes);
+    return entries?.length === log.lastIndex() - index ? entries : null;
+  }
+
   /**
    * Returns true if this node is now the leader of `term`, even if it has not persisted that term
    * yet.

@@ -1,6 +1,7 @@
 import type { LogIndex, NodeId, Term } from "../../raft/index.ts";
 import type { CommandResult } from "../../state-machine/types.ts";
 import type { MemberAddress } from "../../storage/types.ts";
+import type { Premise } from "./premise.ts";
 
 /**
  * The options of any request to a node. `deadlineMs` is an absolute time on the scale of the
@@ -25,6 +26,8 @@ export interface RequestOptions {
    * runs in the run loop, and must not throw.
    */
   readonly onLateResult?: ((result: CommandResult) => void) | undefined;
+  /** The proposal fails with NOT_LEADER or PROPOSAL_DROPPED unless this is known to hold. */
+  readonly premise?: Premise | undefined;
 }
 
 /** The options of a request that has a default timeout. */

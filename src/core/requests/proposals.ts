@@ -4,6 +4,7 @@ import type { DeadlineTimers } from "../../utils/deadline.ts";
 import type { NodeMetrics, ProposalOutcome } from "../node-metrics.ts";
 import { NumberMap } from "../../utils/number-map.ts";
 import { type ProposalDropReason, RaftError, type RaftErrorDetail } from "../errors.ts";
+import type { Premise } from "./premise.ts";
 import { RequestIds } from "./request-id.ts";
 import { type GiveUpReason, type WaitLimits, Waiter } from "./waiter.ts";
 
@@ -38,6 +39,7 @@ export interface PendingProposal {
    */
   readonly data: Uint8Array;
   readonly answer: Promise<ProposalAnswer>;
+  readonly premise?: Premise | undefined;
 }
 
 /**
@@ -142,6 +144,7 @@ export class Proposals {
       readonly kind: "command" | "confChange";
       readonly data: Uint8Array;
       readonly onLateResult?: LateListener | undefined;
+      readonly premise?: Premise | undefined;
     },
   ): PendingProposal {
     this.#checkLimits(request);
@@ -159,6 +162,7 @@ export class Proposals {
       context: this.#ids.encode(sequence),
       data: request.data,
       answer: caller.answer,
+      premise: request.premise,
     };
     const waiter: ProposalWaiter = {
       proposal,
@@ -189,7 +193,8 @@ export class Proposals {
     let bytes = 0;
     for (const { proposal, sizeBytes } of this.#queued.values(limits.entriesMax)) {
       bytes += sizeBytes;
-      if (batch.length > 0 && bytes > limits.bytesMax) {
+      // A premise is checked against the log, so all earlier commands must be there already.
+      if (batch.length > 0 && (bytes > limits.bytesMax || proposal.premise !== undefined)) {
         break;
       }
       batch.push(proposal);
