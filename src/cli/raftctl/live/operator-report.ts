@@ -27,6 +27,7 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   Authenticated: null,
   SpecSupported: "True",
   UsersDeclared: "True",
+  TenantRulesApplied: "True",
   DeletionProtected: "True",
   FormatLimited: "True",
   CredentialsRotated: "True",

@@ -18,6 +18,7 @@ const CHOSEN_REASONS: ReadonlySet<string> = new Set([
   "ClusterPaused",
   "ClusterClosed",
   "Suspended",
+  "TenantClosed",
   "UsersNotRequired",
 ]);
 
