@@ -2684,13 +2684,13 @@ spec:
                         - rule: (self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))
                           message: "must be a name of lower-case letters, digits, '-' and '.', with a letter or digit at both ends"
                     generation:
-                      description: Change this value to revoke the credentials. All earlier certificates and passwords stop working at once, and the Secret gets new ones. If `passwordSecretName` is set, change the password in that Secret first.
+                      description: Change this value to revoke the credentials. All earlier certificates and passwords stop working at once, and the Secret gets new ones. If `passwordSecretName` is set, change the password in that Secret first. While that Secret is missing, a revocation leaves the user without any password.
                       type: integer
                       format: int32
                       minimum: 1
                       default: 1
                 limits:
-                  description: The user's limits. An unset limit is taken from the cluster's `spec.auth.defaultLimits`. For a tenant outside the cluster's namespace, the cluster's `spec.auth.maxLimits` caps each limit.
+                  description: The user's limits. An unset limit is taken from the cluster's `spec.auth.defaultLimits`. For a tenant outside the cluster's namespace, the cluster's `spec.auth.maxLimits` caps each limit. An entry in `spec.auth.tenants` caps a tenant of any namespace.
                   type: object
                   properties:
                     storage:
@@ -2711,7 +2711,7 @@ spec:
                       format: int32
                       minimum: 1
                 secret:
-                  description: The Secret with the credentials, in this namespace. It has `endpoint`, `ca.crt`, and either `tls.crt` and `tls.key` or `username` and `password`. If it is deleted, it is written again within a minute, and earlier credentials stay valid.
+                  description: The Secret with the credentials, in this namespace. It has `endpoint`, `ca.crt`, and either `tls.crt` and `tls.key` or `username` and `password`. If it is deleted, it is written again within a minute. Earlier certificates then stay valid. A generated password is replaced, and the earlier one works for one more day.
                   type: object
                   properties:
                     name:
@@ -2771,6 +2771,29 @@ spec:
                 followsPrimary:
                   description: True while the cluster is a standby that takes this user's revocations from its primary.
                   type: boolean
+                copiedPassword:
+                  description: What a standby remembers so that `passwordSecretName` never brings back a password that its primary has revoked.
+                  type: object
+                  required: [state]
+                  properties:
+                    state:
+                      description: At a standby, it is Absent until the primary has had this user, and then Following. After the promotion, it is Held while the password in the Secret is not used, and then Settled.
+                      type: string
+                      enum: [Absent, Following, Held, Settled]
+                    knownID:
+                      description: Identifies the last copied password that the Secret has also had.
+                      type: string
+                    heldID:
+                      description: Identifies the password that is not used, without revealing it.
+                      type: string
+                    generation:
+                      description: The last `spec.authentication.generation` that the primary has carried out.
+                      type: integer
+                      format: int32
+                    validFrom:
+                      description: The time of the copied revocation with which that generation began.
+                      type: string
+                      format: date-time
                 hasDerivedPassword:
                   description: True if a release before 0.6.0 has derived the password from the admin token. Raise `spec.authentication.generation` to get a random one.
                   type: boolean
@@ -2786,7 +2809,7 @@ spec:
                   type: integer
                   format: int64
                 limits:
-                  description: The limits in force, after the cluster's `spec.auth.defaultLimits` and `spec.auth.maxLimits` have been applied.
+                  description: The limits in force, after the cluster's `spec.auth.defaultLimits`, `spec.auth.maxLimits` and `spec.auth.tenants` have been applied.
                   type: object
                   properties:
                     storage:

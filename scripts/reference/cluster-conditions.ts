@@ -534,6 +534,25 @@ export const CLUSTER_CONDITIONS: {
       },
     },
   },
+  TenantRulesApplied: {
+    whenTrue:
+      "Every cap and suspension of `spec.auth.maxLimits` and `spec.auth.tenants` is in force.",
+    notes:
+      "A cluster has this condition only once a rule has had no effect. It does not change while the cluster is paused or closed.",
+    reasons: {
+      True: { AllRulesApplied: ["All such rules have since been applied or removed."] },
+      False: {
+        TenantRuleRefused: [
+          "The cluster has refused the caps or suspensions in the message, usually because a member runs an older release. The operator keeps trying, and applies all other rules.",
+          "Upgrade the members. An older leader also accepts a cap once the tenant's `RaftUser` is ready.",
+        ],
+        UnknownTenant: [
+          "The entries in the message name neither a tenant nor retained data. They take effect if such a tenant is created.",
+          "Correct their `namespace` and `name`, or remove them.",
+        ],
+      },
+    },
+  },
   CertificatesLoaded: {
     whenTrue:
       "Every running member uses the certificates and CAs that the operator last read from your Secrets.",

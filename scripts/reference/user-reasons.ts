@@ -3,7 +3,7 @@ import type { ReasonTexts } from "./reason-text.ts";
 
 export const USER_REASONS: ReasonTexts<UserVerdict["reason"]> = {
   Ready: [
-    "The user exists, and its credentials are in the Secret. The message also says if `spec.auth.maxLimits` of the cluster has lowered one of its limits.",
+    "The user exists, and its credentials are in the Secret. The message also says if `spec.auth.maxLimits` of the cluster has lowered one of its limits, and if a mirror or an unfinished restore has closed its tenant.",
   ],
   Waiting: "wait",
   ClusterNotFound: [
@@ -24,6 +24,14 @@ export const USER_REASONS: ReasonTexts<UserVerdict["reason"]> = {
   Suspended: [
     "The cluster's owner has [suspended the tenant](../using/fair-sharing.md#suspend-a-tenant). Its keys and its Secret are kept.",
     "Ask the owner to remove `suspend` from its entry in `spec.auth.tenants`.",
+  ],
+  TenantClosed: [
+    "A restore in place has brought back the keys of another tenant with this name.",
+    "Ask the cluster's owner to keep or discard those keys with the command in the message.",
+  ],
+  PasswordOutdated: [
+    "The cluster was a standby, and the Secret in `spec.authentication.passwordSecretName` has a password that the primary may have revoked. The password that the mirror has copied stays in force.",
+    "Put the primary's last password, or a new one, into that Secret.",
   ],
   NotAllowed: [
     "The `RaftUser` is outside the cluster's namespace, and either it is not a tenant or its namespace is not admitted. The operator also reports this if it cannot read the namespace's labels.",

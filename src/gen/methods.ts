@@ -252,6 +252,7 @@ export const ROWS: {
 export const MANAGED_USERS: {
   readonly name: string;
   readonly PutUser: Method<"unary", typeof raft.v1.PutUserRequest, typeof raft.v1.PutUserResponse>;
+  readonly RestrictUser: Method<"unary", typeof raft.v1.RestrictUserRequest, typeof raft.v1.RestrictUserResponse>;
   readonly DeleteUser: Method<"unary", typeof raft.v1.DeleteUserRequest, typeof raft.v1.DeleteUserResponse>;
   readonly DeleteTenantData: Method<"unary", typeof raft.v1.DeleteTenantDataRequest, typeof raft.v1.DeleteTenantDataResponse>;
   readonly SuspendTenant: Method<"unary", typeof raft.v1.SuspendTenantRequest, typeof raft.v1.SuspendTenantResponse>;
@@ -260,6 +261,7 @@ export const MANAGED_USERS: {
 } = {
   name: "raft.v1.ManagedUsers",
   PutUser: { name: "PutUser", path: "/raft.v1.ManagedUsers/PutUser", shape: "unary", request: raft.v1.PutUserRequest, response: raft.v1.PutUserResponse },
+  RestrictUser: { name: "RestrictUser", path: "/raft.v1.ManagedUsers/RestrictUser", shape: "unary", request: raft.v1.RestrictUserRequest, response: raft.v1.RestrictUserResponse },
   DeleteUser: { name: "DeleteUser", path: "/raft.v1.ManagedUsers/DeleteUser", shape: "unary", request: raft.v1.DeleteUserRequest, response: raft.v1.DeleteUserResponse },
   DeleteTenantData: { name: "DeleteTenantData", path: "/raft.v1.ManagedUsers/DeleteTenantData", shape: "unary", request: raft.v1.DeleteTenantDataRequest, response: raft.v1.DeleteTenantDataResponse },
   SuspendTenant: { name: "SuspendTenant", path: "/raft.v1.ManagedUsers/SuspendTenant", shape: "unary", request: raft.v1.SuspendTenantRequest, response: raft.v1.SuspendTenantResponse },

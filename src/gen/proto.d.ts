@@ -15323,6 +15323,132 @@ export namespace raft {
         }
 
         /**
+         * Properties of a RestrictUserRequest.
+         * @deprecated Use raft.v1.RestrictUserRequest.$Properties instead.
+         */
+        interface IRestrictUserRequest extends raft.v1.RestrictUserRequest.$Properties {
+        }
+
+        /** Represents a RestrictUserRequest. */
+        class RestrictUserRequest {
+
+            /**
+             * Constructs a new RestrictUserRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.RestrictUserRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RestrictUserRequest name. */
+            name: string;
+
+            /** RestrictUserRequest maxLimits. */
+            maxLimits?: (raft.v1.UserLimits.$Properties|null);
+
+            /** RestrictUserRequest narrowsRanges. */
+            narrowsRanges: boolean;
+
+            /** RestrictUserRequest ranges. */
+            ranges: raft.v1.UserRange.$Properties[];
+
+            /**
+             * Encodes the specified RestrictUserRequest message. Does not implicitly {@link raft.v1.RestrictUserRequest.verify|verify} messages.
+             * @param message RestrictUserRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.RestrictUserRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestrictUserRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.RestrictUserRequest & raft.v1.RestrictUserRequest.$Shape} RestrictUserRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RestrictUserRequest & raft.v1.RestrictUserRequest.$Shape;
+        }
+
+        namespace RestrictUserRequest {
+
+            /** Properties of a RestrictUserRequest. */
+            interface $Properties {
+
+                /** RestrictUserRequest name */
+                name?: (string|null);
+
+                /** RestrictUserRequest maxLimits */
+                maxLimits?: (raft.v1.UserLimits.$Properties|null);
+
+                /** RestrictUserRequest narrowsRanges */
+                narrowsRanges?: (boolean|null);
+
+                /** RestrictUserRequest ranges */
+                ranges?: (raft.v1.UserRange.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RestrictUserRequest. */
+            type $Shape = raft.v1.RestrictUserRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RestrictUserResponse.
+         * @deprecated Use raft.v1.RestrictUserResponse.$Properties instead.
+         */
+        interface IRestrictUserResponse extends raft.v1.RestrictUserResponse.$Properties {
+        }
+
+        /** Represents a RestrictUserResponse. */
+        class RestrictUserResponse {
+
+            /**
+             * Constructs a new RestrictUserResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.RestrictUserResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Encodes the specified RestrictUserResponse message. Does not implicitly {@link raft.v1.RestrictUserResponse.verify|verify} messages.
+             * @param message RestrictUserResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.RestrictUserResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestrictUserResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.RestrictUserResponse & raft.v1.RestrictUserResponse.$Shape} RestrictUserResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RestrictUserResponse & raft.v1.RestrictUserResponse.$Shape;
+        }
+
+        namespace RestrictUserResponse {
+
+            /** Properties of a RestrictUserResponse. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RestrictUserResponse. */
+            type $Shape = raft.v1.RestrictUserResponse.$Properties;
+        }
+
+        /**
          * Properties of a DeleteUserRequest.
          * @deprecated Use raft.v1.DeleteUserRequest.$Properties instead.
          */
@@ -15674,6 +15800,9 @@ export namespace raft {
             /** ListUsersRequest name. */
             name: string;
 
+            /** ListUsersRequest password. */
+            password: string;
+
             /**
              * Encodes the specified ListUsersRequest message. Does not implicitly {@link raft.v1.ListUsersRequest.verify|verify} messages.
              * @param message ListUsersRequest message or plain object to encode
@@ -15700,6 +15829,9 @@ export namespace raft {
 
                 /** ListUsersRequest name */
                 name?: (string|null);
+
+                /** ListUsersRequest password */
+                password?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -15737,6 +15869,9 @@ export namespace raft {
             /** ListUsersResponse defaultLimits. */
             defaultLimits?: (raft.v1.UserLimits.$Properties|null);
 
+            /** ListUsersResponse login. */
+            login?: (raft.v1.LoginStatus.$Properties|null);
+
             /**
              * Encodes the specified ListUsersResponse message. Does not implicitly {@link raft.v1.ListUsersResponse.verify|verify} messages.
              * @param message ListUsersResponse message or plain object to encode
@@ -15770,12 +15905,90 @@ export namespace raft {
                 /** ListUsersResponse defaultLimits */
                 defaultLimits?: (raft.v1.UserLimits.$Properties|null);
 
+                /** ListUsersResponse login */
+                login?: (raft.v1.LoginStatus.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ListUsersResponse. */
             type $Shape = raft.v1.ListUsersResponse.$Properties;
+        }
+
+        /**
+         * Properties of a LoginStatus.
+         * @deprecated Use raft.v1.LoginStatus.$Properties instead.
+         */
+        interface ILoginStatus extends raft.v1.LoginStatus.$Properties {
+        }
+
+        /** Represents a LoginStatus. */
+        class LoginStatus {
+
+            /**
+             * Constructs a new LoginStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.LoginStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LoginStatus isMirrored. */
+            isMirrored: boolean;
+
+            /** LoginStatus isUnmanaged. */
+            isUnmanaged: boolean;
+
+            /** LoginStatus passwordId. */
+            passwordId: string;
+
+            /** LoginStatus hasPassword. */
+            hasPassword: boolean;
+
+            /**
+             * Encodes the specified LoginStatus message. Does not implicitly {@link raft.v1.LoginStatus.verify|verify} messages.
+             * @param message LoginStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.LoginStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LoginStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.LoginStatus & raft.v1.LoginStatus.$Shape} LoginStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.LoginStatus & raft.v1.LoginStatus.$Shape;
+        }
+
+        namespace LoginStatus {
+
+            /** Properties of a LoginStatus. */
+            interface $Properties {
+
+                /** LoginStatus isMirrored */
+                isMirrored?: (boolean|null);
+
+                /** LoginStatus isUnmanaged */
+                isUnmanaged?: (boolean|null);
+
+                /** LoginStatus passwordId */
+                passwordId?: (string|null);
+
+                /** LoginStatus hasPassword */
+                hasPassword?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LoginStatus. */
+            type $Shape = raft.v1.LoginStatus.$Properties;
         }
 
         /**

@@ -37920,6 +37920,313 @@ export const raft = $root.raft = (() => {
             return PutUserResponse;
         })();
 
+        v1.RestrictUserRequest = (function() {
+
+            /**
+             * Properties of a RestrictUserRequest.
+             * @typedef {Object} raft.v1.RestrictUserRequest.$Properties
+             * @property {string|null} [name] RestrictUserRequest name
+             * @property {raft.v1.UserLimits.$Properties|null} [maxLimits] RestrictUserRequest maxLimits
+             * @property {boolean|null} [narrowsRanges] RestrictUserRequest narrowsRanges
+             * @property {Array.<raft.v1.UserRange.$Properties>|null} [ranges] RestrictUserRequest ranges
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RestrictUserRequest.
+             * @memberof raft.v1
+             * @interface IRestrictUserRequest
+             * @augments raft.v1.RestrictUserRequest.$Properties
+             * @deprecated Use raft.v1.RestrictUserRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a RestrictUserRequest.
+             * @typedef {raft.v1.RestrictUserRequest.$Properties} raft.v1.RestrictUserRequest.$Shape
+             */
+
+            /**
+             * Constructs a new RestrictUserRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a RestrictUserRequest.
+             * @constructor
+             * @param {raft.v1.RestrictUserRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RestrictUserRequest = function (properties) {
+                this.ranges = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RestrictUserRequest name.
+             * @member {string} name
+             * @memberof raft.v1.RestrictUserRequest
+             * @instance
+             */
+            RestrictUserRequest.prototype.name = "";
+
+            /**
+             * RestrictUserRequest maxLimits.
+             * @member {raft.v1.UserLimits.$Properties|null|undefined} maxLimits
+             * @memberof raft.v1.RestrictUserRequest
+             * @instance
+             */
+            RestrictUserRequest.prototype.maxLimits = null;
+
+            /**
+             * RestrictUserRequest narrowsRanges.
+             * @member {boolean} narrowsRanges
+             * @memberof raft.v1.RestrictUserRequest
+             * @instance
+             */
+            RestrictUserRequest.prototype.narrowsRanges = false;
+
+            /**
+             * RestrictUserRequest ranges.
+             * @member {Array.<raft.v1.UserRange.$Properties>} ranges
+             * @memberof raft.v1.RestrictUserRequest
+             * @instance
+             */
+            RestrictUserRequest.prototype.ranges = $util.emptyArray;
+
+            /**
+             * Encodes the specified RestrictUserRequest message. Does not implicitly {@link raft.v1.RestrictUserRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.RestrictUserRequest
+             * @static
+             * @param {raft.v1.RestrictUserRequest.$Properties} message RestrictUserRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RestrictUserRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.maxLimits != null && $Object.hasOwnProperty.call(message, "maxLimits"))
+                    $root.raft.v1.UserLimits.encode(message.maxLimits, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.narrowsRanges != null && $Object.hasOwnProperty.call(message, "narrowsRanges") && message.narrowsRanges !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.narrowsRanges);
+                if (message.ranges != null && message.ranges.length)
+                    for (let i = 0; i < message.ranges.length; ++i)
+                        $root.raft.v1.UserRange.encode(message.ranges[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RestrictUserRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.RestrictUserRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.RestrictUserRequest & raft.v1.RestrictUserRequest.$Shape} RestrictUserRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RestrictUserRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.RestrictUserRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.maxLimits = $root.raft.v1.UserLimits.decode(reader, reader.size(), $undefined, _depth + 1, message.maxLimits);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.narrowsRanges = value;
+                            else
+                                delete message.narrowsRanges;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.ranges && message.ranges.length))
+                                message.ranges = [];
+                            message.ranges.push($root.raft.v1.UserRange.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RestrictUserRequest;
+        })();
+
+        v1.RestrictUserResponse = (function() {
+
+            /**
+             * Properties of a RestrictUserResponse.
+             * @typedef {Object} raft.v1.RestrictUserResponse.$Properties
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RestrictUserResponse.
+             * @memberof raft.v1
+             * @interface IRestrictUserResponse
+             * @augments raft.v1.RestrictUserResponse.$Properties
+             * @deprecated Use raft.v1.RestrictUserResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a RestrictUserResponse.
+             * @typedef {raft.v1.RestrictUserResponse.$Properties} raft.v1.RestrictUserResponse.$Shape
+             */
+
+            /**
+             * Constructs a new RestrictUserResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a RestrictUserResponse.
+             * @constructor
+             * @param {raft.v1.RestrictUserResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RestrictUserResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Encodes the specified RestrictUserResponse message. Does not implicitly {@link raft.v1.RestrictUserResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.RestrictUserResponse
+             * @static
+             * @param {raft.v1.RestrictUserResponse.$Properties} message RestrictUserResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RestrictUserResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RestrictUserResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.RestrictUserResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.RestrictUserResponse & raft.v1.RestrictUserResponse.$Shape} RestrictUserResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RestrictUserResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.RestrictUserResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RestrictUserResponse;
+        })();
+
         v1.DeleteUserRequest = (function() {
 
             /**
@@ -38693,6 +39000,7 @@ export const raft = $root.raft = (() => {
              * Properties of a ListUsersRequest.
              * @typedef {Object} raft.v1.ListUsersRequest.$Properties
              * @property {string|null} [name] ListUsersRequest name
+             * @property {string|null} [password] ListUsersRequest password
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -38733,6 +39041,14 @@ export const raft = $root.raft = (() => {
             ListUsersRequest.prototype.name = "";
 
             /**
+             * ListUsersRequest password.
+             * @member {string} password
+             * @memberof raft.v1.ListUsersRequest
+             * @instance
+             */
+            ListUsersRequest.prototype.password = "";
+
+            /**
              * Encodes the specified ListUsersRequest message. Does not implicitly {@link raft.v1.ListUsersRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.ListUsersRequest
@@ -38750,6 +39066,8 @@ export const raft = $root.raft = (() => {
                     throw $Error("max depth exceeded");
                 if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.password != null && $Object.hasOwnProperty.call(message, "password") && message.password !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.password);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38803,6 +39121,15 @@ export const raft = $root.raft = (() => {
                                 delete message.name;
                             continue;
                         }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.password = value;
+                            else
+                                delete message.password;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -38831,6 +39158,7 @@ export const raft = $root.raft = (() => {
              * @property {Array.<raft.v1.ManagedUser.$Properties>|null} [users] ListUsersResponse users
              * @property {Array.<raft.v1.TenantStatus.$Properties>|null} [tenants] ListUsersResponse tenants
              * @property {raft.v1.UserLimits.$Properties|null} [defaultLimits] ListUsersResponse defaultLimits
+             * @property {raft.v1.LoginStatus.$Properties|null} [login] ListUsersResponse login
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -38889,6 +39217,14 @@ export const raft = $root.raft = (() => {
             ListUsersResponse.prototype.defaultLimits = null;
 
             /**
+             * ListUsersResponse login.
+             * @member {raft.v1.LoginStatus.$Properties|null|undefined} login
+             * @memberof raft.v1.ListUsersResponse
+             * @instance
+             */
+            ListUsersResponse.prototype.login = null;
+
+            /**
              * Encodes the specified ListUsersResponse message. Does not implicitly {@link raft.v1.ListUsersResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.ListUsersResponse
@@ -38912,6 +39248,8 @@ export const raft = $root.raft = (() => {
                         $root.raft.v1.TenantStatus.encode(message.tenants[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
                 if (message.defaultLimits != null && $Object.hasOwnProperty.call(message, "defaultLimits"))
                     $root.raft.v1.UserLimits.encode(message.defaultLimits, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.login != null && $Object.hasOwnProperty.call(message, "login"))
+                    $root.raft.v1.LoginStatus.encode(message.login, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38978,6 +39316,12 @@ export const raft = $root.raft = (() => {
                             message.defaultLimits = $root.raft.v1.UserLimits.decode(reader, reader.size(), $undefined, _depth + 1, message.defaultLimits);
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.login = $root.raft.v1.LoginStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.login);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -38996,6 +39340,202 @@ export const raft = $root.raft = (() => {
             };
 
             return ListUsersResponse;
+        })();
+
+        v1.LoginStatus = (function() {
+
+            /**
+             * Properties of a LoginStatus.
+             * @typedef {Object} raft.v1.LoginStatus.$Properties
+             * @property {boolean|null} [isMirrored] LoginStatus isMirrored
+             * @property {boolean|null} [isUnmanaged] LoginStatus isUnmanaged
+             * @property {string|null} [passwordId] LoginStatus passwordId
+             * @property {boolean|null} [hasPassword] LoginStatus hasPassword
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a LoginStatus.
+             * @memberof raft.v1
+             * @interface ILoginStatus
+             * @augments raft.v1.LoginStatus.$Properties
+             * @deprecated Use raft.v1.LoginStatus.$Properties instead.
+             */
+
+            /**
+             * Shape of a LoginStatus.
+             * @typedef {raft.v1.LoginStatus.$Properties} raft.v1.LoginStatus.$Shape
+             */
+
+            /**
+             * Constructs a new LoginStatus.
+             * @memberof raft.v1
+             * @classdesc Represents a LoginStatus.
+             * @constructor
+             * @param {raft.v1.LoginStatus.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const LoginStatus = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * LoginStatus isMirrored.
+             * @member {boolean} isMirrored
+             * @memberof raft.v1.LoginStatus
+             * @instance
+             */
+            LoginStatus.prototype.isMirrored = false;
+
+            /**
+             * LoginStatus isUnmanaged.
+             * @member {boolean} isUnmanaged
+             * @memberof raft.v1.LoginStatus
+             * @instance
+             */
+            LoginStatus.prototype.isUnmanaged = false;
+
+            /**
+             * LoginStatus passwordId.
+             * @member {string} passwordId
+             * @memberof raft.v1.LoginStatus
+             * @instance
+             */
+            LoginStatus.prototype.passwordId = "";
+
+            /**
+             * LoginStatus hasPassword.
+             * @member {boolean} hasPassword
+             * @memberof raft.v1.LoginStatus
+             * @instance
+             */
+            LoginStatus.prototype.hasPassword = false;
+
+            /**
+             * Encodes the specified LoginStatus message. Does not implicitly {@link raft.v1.LoginStatus.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.LoginStatus
+             * @static
+             * @param {raft.v1.LoginStatus.$Properties} message LoginStatus message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            LoginStatus.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.isMirrored != null && $Object.hasOwnProperty.call(message, "isMirrored") && message.isMirrored !== false)
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.isMirrored);
+                if (message.isUnmanaged != null && $Object.hasOwnProperty.call(message, "isUnmanaged") && message.isUnmanaged !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isUnmanaged);
+                if (message.passwordId != null && $Object.hasOwnProperty.call(message, "passwordId") && message.passwordId !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.passwordId);
+                if (message.hasPassword != null && $Object.hasOwnProperty.call(message, "hasPassword") && message.hasPassword !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.hasPassword);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a LoginStatus message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.LoginStatus
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.LoginStatus & raft.v1.LoginStatus.$Shape} LoginStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            LoginStatus.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.LoginStatus();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isMirrored = value;
+                            else
+                                delete message.isMirrored;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isUnmanaged = value;
+                            else
+                                delete message.isUnmanaged;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.passwordId = value;
+                            else
+                                delete message.passwordId;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasPassword = value;
+                            else
+                                delete message.hasPassword;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return LoginStatus;
         })();
 
         v1.TenantStatus = (function() {

@@ -27,10 +27,10 @@ export interface RaftUserSpec {
     readonly certificateDays?: number;
     /** A Secret in this namespace whose key `password` holds the password, of at most 72 bytes. After a change, the previous password stays valid for a day. If unset, the operator creates a password. */
     readonly passwordSecretName?: string;
-    /** Change this value to revoke the credentials. All earlier certificates and passwords stop working at once, and the Secret gets new ones. If `passwordSecretName` is set, change the password in that Secret first. */
+    /** Change this value to revoke the credentials. All earlier certificates and passwords stop working at once, and the Secret gets new ones. If `passwordSecretName` is set, change the password in that Secret first. While that Secret is missing, a revocation leaves the user without any password. */
     readonly generation: number;
   };
-  /** The user's limits. An unset limit is taken from the cluster's `spec.auth.defaultLimits`. For a tenant outside the cluster's namespace, the cluster's `spec.auth.maxLimits` caps each limit. */
+  /** The user's limits. An unset limit is taken from the cluster's `spec.auth.defaultLimits`. For a tenant outside the cluster's namespace, the cluster's `spec.auth.maxLimits` caps each limit. An entry in `spec.auth.tenants` caps a tenant of any namespace. */
   readonly limits?: {
     /** Bytes that a tenant may store, including history, such as 2Gi. A tenant that has reached the limit can read and delete data, but not add any. */
     readonly storage?: string;
@@ -39,7 +39,7 @@ export interface RaftUserSpec {
     /** Maximum number of calls per second on each member. Every 4 KiB of data count as one more call. Further calls are delayed, and refused if they would wait too long. */
     readonly callsPerSecond?: number;
   };
-  /** The Secret with the credentials, in this namespace. It has `endpoint`, `ca.crt`, and either `tls.crt` and `tls.key` or `username` and `password`. If it is deleted, it is written again within a minute, and earlier credentials stay valid. */
+  /** The Secret with the credentials, in this namespace. It has `endpoint`, `ca.crt`, and either `tls.crt` and `tls.key` or `username` and `password`. If it is deleted, it is written again within a minute. Earlier certificates then stay valid. A generated password is replaced, and the earlier one works for one more day. */
   readonly secret?: {
     /** The name of the Secret. If unset, it is the name of this resource. */
     readonly name?: string;
@@ -71,6 +71,19 @@ export interface RaftUserStatus {
   readonly generationSince?: string;
   /** True while the cluster is a standby that takes this user's revocations from its primary. */
   readonly followsPrimary?: boolean;
+  /** What a standby remembers so that `passwordSecretName` never brings back a password that its primary has revoked. */
+  readonly copiedPassword?: {
+    /** At a standby, it is Absent until the primary has had this user, and then Following. After the promotion, it is Held while the password in the Secret is not used, and then Settled. */
+    readonly state: "Absent" | "Following" | "Held" | "Settled";
+    /** Identifies the last copied password that the Secret has also had. */
+    readonly knownID?: string;
+    /** Identifies the password that is not used, without revealing it. */
+    readonly heldID?: string;
+    /** The last `spec.authentication.generation` that the primary has carried out. */
+    readonly generation?: number;
+    /** The time of the copied revocation with which that generation began. */
+    readonly validFrom?: string;
+  };
   /** True if a release before 0.6.0 has derived the password from the admin token. Raise `spec.authentication.generation` to get a random one. */
   readonly hasDerivedPassword?: boolean;
   /** The id of the cluster's latest rotation of credentials that has reached the Secret. */
@@ -79,7 +92,7 @@ export interface RaftUserStatus {
   readonly certificateExpiresAt?: string;
   /** Bytes that the tenant stores, including history. The field is updated once the size has changed by more than 5% of the reported value, or by more than 1% of the storage limit. */
   readonly storedBytes?: number;
-  /** The limits in force, after the cluster's `spec.auth.defaultLimits` and `spec.auth.maxLimits` have been applied. */
+  /** The limits in force, after the cluster's `spec.auth.defaultLimits`, `spec.auth.maxLimits` and `spec.auth.tenants` have been applied. */
   readonly limits?: {
     /** The most bytes that the tenant may store, including history. */
     readonly storage?: string;

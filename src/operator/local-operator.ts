@@ -18,8 +18,9 @@ import { LocalRestores } from "./local-host/local-restores.ts";
 import { LocalRotation } from "./local-host/local-rotation.ts";
 import { LocalStore } from "./local-host/local-store.ts";
 import { LocalUsers } from "./local-host/local-users.ts";
-import { runUserLoop } from "./local-host/user-loop.ts";
+import { runRulesLoop, runUserLoop } from "./local-host/user-loop.ts";
 import { UserAdminClient } from "./facts/user-admin.ts";
+import { RulesReconciler } from "./users/rules-reconciler.ts";
 import { SharedClusters } from "./users/shared-clusters.ts";
 import { UserReconciler } from "./users/user-reconciler.ts";
 
@@ -59,6 +60,7 @@ export class LocalOperator {
   readonly #host: LocalHost;
   readonly #reconciler: ClusterReconciler;
   #users: UserReconciler | null = null;
+  #rules: RulesReconciler | null = null;
   /** Ends the sleep between two reconciles early. */
   #wake: () => void = () => undefined;
   #isRung = false;
@@ -83,6 +85,7 @@ export class LocalOperator {
             this.#users?.outcomeOf(user, cluster) ?? { isHandled: false },
           event: dependencies.event,
         }),
+        tenantRules: (cluster) => this.#rules?.outcomeOf(cluster) ?? null,
         rotation: new LocalRotation({ folder: this.#folder }),
         newClusterId: () => randomBytes(16).toString("hex"),
       },
@@ -104,10 +107,10 @@ export class LocalOperator {
     let outcome: "stopped" | "deleted" = "stopped";
     try {
       await writingTo(this.#folder, () => this.#host.open(signal));
-      // If one loop ends, even because of a bug, the other ends too before the nodes are stopped.
+      // If one loop ends, even because of a bug, the others end too before the nodes are stopped.
       const ended = new AbortController();
       const running = AbortSignal.any([signal, ended.signal]);
-      const loops = [this.#loop(running), this.#loopOverUsers(running)] as const;
+      const loops = [this.#loop(running), ...this.#loopOverUsers(running)] as const;
       await Promise.allSettled(loops.map((loop) => loop.finally(() => ended.abort())));
       [outcome] = await Promise.all(loops);
     } catch (error) {
@@ -155,7 +158,7 @@ export class LocalOperator {
     return "stopped";
   }
 
-  #loopOverUsers(signal: AbortSignal): Promise<void> {
+  #loopOverUsers(signal: AbortSignal): readonly Promise<void>[] {
     const { admin, logger, event, now: nowMs } = this.#dependencies;
     const folder = this.#folder;
     const { certificates } = this.#host;
@@ -163,11 +166,24 @@ export class LocalOperator {
     const clusters = new SharedClusters({ host, certificates, admin, nowMs });
     const users = new UserAdminClient();
     const onCreated = (): void => this.#ring();
-    const reconciler = new UserReconciler({ host, clusters, users, logger, nowMs, onCreated });
+    const rules = new RulesReconciler({ clusters, users, onChanged: () => this.#ring() });
+    this.#rules = rules;
+    const reconciler = new UserReconciler({
+      host,
+      clusters,
+      users,
+      rules,
+      logger,
+      nowMs,
+      onCreated,
+    });
     this.#users = reconciler;
     const forgetCluster = (): void => clusters.forget(this.#options.key);
     const store = new LocalStore({ folder });
-    return runUserLoop({ store, reconciler, forgetCluster, logger }, signal);
+    return [
+      runUserLoop({ store, reconciler, forgetCluster, logger }, signal),
+      runRulesLoop({ store, reconciler: rules, forgetCluster, logger }, signal),
+    ];
   }
 
   /**

@@ -42,6 +42,7 @@ import { WATCHED_FOR_MIRRORS } from "./mirrors/watched-mirrors.ts";
 import { askStatus } from "./raftctl-pods/ask-status.ts";
 import { createAdminToken } from "./rotation/new-credentials.ts";
 import { UserAdminClient } from "./facts/user-admin.ts";
+import { RulesReconciler } from "./users/rules-reconciler.ts";
 import { SharedClusters } from "./users/shared-clusters.ts";
 import { findUndeclaredUsers } from "./kubernetes-host/undeclared-users.ts";
 import { registerUserMetrics } from "./kubernetes-host/user-metrics.ts";
@@ -50,9 +51,9 @@ import {
   clusterOfWatched,
   declaredOfWatched,
   progressOfWatched,
+  WATCHED_FOR_RULES,
   WATCHED_USERS,
 } from "./kubernetes-host/watched-users.ts";
-import { valueAt } from "../utils/json.ts";
 
 export interface OperatorProcessOptions {
   /** The namespaces to watch. An empty list means all namespaces. */
@@ -106,6 +107,8 @@ export class OperatorProcess {
   readonly #loop: MainLoop;
   readonly #backups: readonly MainLoop[];
   readonly #users: MainLoop;
+  readonly #rules: RulesReconciler;
+  readonly #rulesLoop: MainLoop;
   readonly #mirrors: MainLoop;
   readonly #ending: EndingNamespaces;
   readonly #admin: AdminClient = new AdminClient();
@@ -164,19 +167,8 @@ export class OperatorProcess {
     registerUserMetrics({ registry, users: () => this.#users.objects });
     registerMirrorMetrics({ registry, mirrors: () => this.#mirrors.objects });
     const userHost = new KubernetesUsers({ client, host, events: this.#events });
-    const users: UserReconciler = new UserReconciler({
-      host: userHost,
-      clusters: new SharedClusters({
-        host: userHost,
-        certificates: host.certificates,
-        admin: this.#admin,
-        nowMs: Date.now,
-      }),
-      users: new UserAdminClient(),
-      logger,
-      nowMs: Date.now,
-      onCreated: (cluster) => this.#loop.look(cluster),
-    });
+    const { rules, users } = this.#createUserReconcilers(userHost, host);
+    this.#rules = rules;
     // When a namespace is deleted, the operator can lose its permissions there before it has
     // removed its finalizers. That only concerns its own namespace and those that it was told to
     // watch, so only these get special care. In all others, it keeps its permissions until
@@ -220,6 +212,15 @@ export class OperatorProcess {
         },
       },
     );
+    this.#rulesLoop = new MainLoop(
+      {
+        ...loop,
+        controller: "tenantrules",
+        workers: options.workers,
+        watched: [WATCHED_FOR_RULES],
+      },
+      { ...shared, reconciler: this.#ending.spare(rules) },
+    );
     const mirrors = new MirrorReconciler({
       client,
       events: this.#events,
@@ -243,11 +244,8 @@ export class OperatorProcess {
         onChange: (key, { hidden, primary }, object) => {
           this.#reconciler.noticeChange(key, { isHidden: hidden === true });
           const version =
-            closureVersion(object) ??
-            rotationVersion(object) ??
-            restoreVersion(object) ??
-            valueAt(object, "spec", "auth", "tenants");
-          if (primary && (version ?? null) !== null) {
+            closureVersion(object) ?? rotationVersion(object) ?? restoreVersion(object);
+          if (primary && version !== null) {
             this.#lookAtDependents(key);
           }
         },
@@ -280,7 +278,7 @@ export class OperatorProcess {
     const background = new AbortController();
     const drain = new AbortController();
     const watching = Promise.all(
-      [this.#loop, this.#users, this.#mirrors, ...this.#backups].map((loop) =>
+      [this.#loop, this.#users, this.#rulesLoop, this.#mirrors, ...this.#backups].map((loop) =>
         loop.watch(background.signal),
       ),
     );
@@ -334,7 +332,7 @@ export class OperatorProcess {
     // Each loop adds several listeners to both signals, and Node.js would warn of more than ten.
     setMaxListeners(0, ending, fence);
     const results = await Promise.allSettled(
-      [this.#loop, this.#users, this.#mirrors, ...this.#backups].map((loop) =>
+      [this.#loop, this.#users, this.#rulesLoop, this.#mirrors, ...this.#backups].map((loop) =>
         loop.reconcile({ stop: ending, fence }).catch((error: unknown) => {
           failed.abort();
           throw error;
@@ -349,7 +347,8 @@ export class OperatorProcess {
   }
 
   /**
-   * Queues the RaftUsers and RaftMirrors of a cluster that was closed, opened, rotated or restored.
+   * Queues the RaftUsers and RaftMirrors of a cluster that was closed, opened, rotated or restored,
+   * or whose rules for tenants have changed.
    */
   #lookAtDependents(cluster: ClusterKey): void {
     for (const loop of [this.#users, this.#mirrors]) {
@@ -370,6 +369,24 @@ export class OperatorProcess {
       causes.push(this.#election.failure);
     }
     return causes;
+  }
+
+  #createUserReconcilers(
+    host: KubernetesUsers,
+    { certificates }: KubernetesHost,
+  ): { readonly rules: RulesReconciler; readonly users: UserReconciler } {
+    const shared = { host, users: new UserAdminClient(), logger: this.#logger, nowMs: Date.now };
+    const clusters = new SharedClusters({ ...shared, certificates, admin: this.#admin });
+    const onChanged = (cluster: ClusterKey): void => {
+      this.#loop.look(cluster);
+      this.#lookAtDependents(cluster);
+    };
+    const onCreated = (cluster: ClusterKey): void => {
+      this.#loop.look(cluster);
+      this.#rulesLoop.look(cluster);
+    };
+    const rules = new RulesReconciler({ ...shared, clusters, onChanged });
+    return { rules, users: new UserReconciler({ ...shared, clusters, rules, onCreated }) };
   }
 
   #createReconciler(
@@ -405,6 +422,7 @@ export class OperatorProcess {
             },
             signal,
           ),
+        tenantRules: (cluster) => this.#rules.outcomeOf(cluster),
         restores: new KubernetesRestores({
           client,
           users: (cluster) =>

@@ -196,6 +196,11 @@ export class UserManager {
     await this.#client.call("raft.v1.ManagedUsers/DeleteUser", codecs, { name });
   }
 
+  async restrict(request: raft.v1.RestrictUserRequest.$Properties): Promise<void> {
+    const codecs = [v1.RestrictUserRequest, v1.RestrictUserResponse] as const;
+    await this.#client.call("raft.v1.ManagedUsers/RestrictUser", codecs, request);
+  }
+
   async suspend(keyPrefix: string, isSuspended: boolean): Promise<void> {
     const codecs = [v1.SuspendTenantRequest, v1.SuspendTenantResponse] as const;
     await this.#client.call("raft.v1.ManagedUsers/SuspendTenant", codecs, {

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import type { Premise } from "../../core/requests/premise.ts";
 import { MANAGED_USERS } from "../../gen/methods.ts";
 import type { raft } from "../../gen/proto.js";
 import { isRefusal, RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
@@ -19,6 +20,8 @@ import { assert } from "../../utils/assert.ts";
 import { CLUSTER } from "../../model/caller.ts";
 import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
 import { closureOf, entriesFor, storedClosure, withReason } from "../../model/closure.ts";
+import { WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
+import { passwordIdOf } from "../auth/password-hashes.ts";
 import { Passwords } from "../auth/passwords.ts";
 import { passFormatLimit } from "../pass-format-limit.ts";
 import { proposeLargeDeletion } from "../kv/large-deletions.ts";
@@ -33,6 +36,12 @@ import {
   checkPrefix,
   toManagedUser,
 } from "../tenants/user-messages.ts";
+import {
+  checkRestriction,
+  mayChangeUser,
+  type Restriction,
+  restrictingChange,
+} from "../tenants/user-restriction.ts";
 
 /** The most obsolete deletion marks that one call removes. A call adds at most one mark. */
 const REMOVED_MARKS_MAX = 8;
@@ -64,6 +73,10 @@ export function createManagedUsersService(dependencies: ManagedUsersDependencies
         async (request, context) => await service.put(request, context),
       ),
       unaryMethod(
+        MANAGED_USERS.RestrictUser,
+        async (request, context) => await service.restrict(checkRestriction(request), context),
+      ),
+      unaryMethod(
         MANAGED_USERS.DeleteUser,
         async ({ name }, context) => await service.change({ type: "deleteUser", name }, context),
       ),
@@ -83,7 +96,7 @@ export function createManagedUsersService(dependencies: ManagedUsersDependencies
       ),
       unaryMethod(
         MANAGED_USERS.ListUsers,
-        async ({ name }, context) => await service.list(name, context),
+        async (request, context) => await service.list(request, context),
       ),
       unaryMethod(MANAGED_USERS.SetDefaultLimits, async (request, context) => {
         const limits = checkLimits(request.limits, "limits");
@@ -134,6 +147,18 @@ class ManagedUsersService {
     const state = await this.#read(context);
     if (accepted(state.after(change)) !== state) {
       await this.#propose({ type: "auth", change }, context);
+    }
+    return {};
+  }
+
+  async restrict(restriction: Restriction, context: RpcContext): Promise<object> {
+    const { node, machine } = runningKv(this.#dependencies.access);
+    const index = await node.read({ deadlineMs: context.deadlineMs });
+    const { state } = machine.auth;
+    const change = restrictingChange(state, restriction);
+    if (change !== null && accepted(state.after(change)) !== state) {
+      const isBrokenBy = (data: Uint8Array): boolean => mayChangeUser(data, restriction.name);
+      await this.#propose({ type: "auth", change }, context, { index, isBrokenBy });
     }
     return {};
   }
@@ -203,7 +228,11 @@ class ManagedUsersService {
     }
   }
 
-  async list(wanted: string, context: RpcContext): Promise<raft.v1.ListUsersResponse.$Shape> {
+  async list(
+    request: raft.v1.ListUsersRequest,
+    context: RpcContext,
+  ): Promise<raft.v1.ListUsersResponse.$Shape> {
+    const wanted = request.name;
     const state = await this.#read(context);
     const { machine } = runningKv(this.#dependencies.access);
     const names = wanted === "" ? [...state.users.keys()].toSorted() : [wanted];
@@ -231,6 +260,25 @@ class ManagedUsersService {
         };
       }),
       defaultLimits: state.defaultLimits,
+      login: wanted === "" ? null : await this.#loginOf(request, state, context),
+    };
+  }
+
+  async #loginOf(
+    { name, password }: raft.v1.ListUsersRequest,
+    state: AuthState,
+    context: RpcContext,
+  ): Promise<raft.v1.LoginStatus.$Shape> {
+    const [user, gate] = [state.users.get(name), state.gateOf(WHOLE_KEYSPACE)];
+    const hash = user?.managed === undefined ? null : user.hash;
+    return {
+      isMirrored: gate.state === "target" && gate.copiesUsers,
+      isUnmanaged: user !== undefined && user.managed === undefined,
+      passwordId: hash === null ? "" : passwordIdOf(hash),
+      hasPassword:
+        hash !== null &&
+        password !== "" &&
+        (await this.#dependencies.passwords.isRight({ name, password, hash }, context)),
     };
   }
 
@@ -284,9 +332,13 @@ class ManagedUsersService {
     return machine.auth.state;
   }
 
-  async #propose(command: KvCommand, { deadlineMs, peer }: RpcContext): Promise<ProposedCommand> {
+  async #propose(
+    command: KvCommand,
+    { deadlineMs, peer }: RpcContext,
+    premise?: Premise,
+  ): Promise<ProposedCommand> {
     const { node } = runningKv(this.#dependencies.access);
-    const call = { deadlineMs, caller: CLUSTER, peer };
+    const call = { deadlineMs, caller: CLUSTER, peer, premise };
     return await proposeCommand(command, call, { node, headers: this.#headers });
   }
 }

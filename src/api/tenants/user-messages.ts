@@ -1,6 +1,7 @@
 import { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { checkInteger } from "../../grpc/rpc.ts";
+import type { UserRange as Range } from "../../model/user-ranges.ts";
 import { fromByteString, toByteString } from "../../state-machine/bytes.ts";
 import { ITEM_PARTS_MAX, ROOT } from "../../state-machine/kv/auth/auth-state.ts";
 import type { Permission } from "../../state-machine/kv/commands/auth-change.ts";
@@ -104,7 +105,10 @@ function checkAccess({ access, keyPrefix, ranges }: raft.v1.ManagedUser): Access
     case UserAccess.USER_ACCESS_ROOT:
       return { kind: "root" };
     case UserAccess.USER_ACCESS_RANGES:
-      return { kind: "ranges", permissions: ranges.map(checkRange) };
+      return {
+        kind: "ranges",
+        permissions: ranges.map((range, at) => checkRange(range, `user.ranges[${at}]`)),
+      };
     default:
       throw invalid(
         `user.access must be USER_ACCESS_TENANT, USER_ACCESS_ROOT or USER_ACCESS_RANGES, found ${String(access)}`,
@@ -112,17 +116,18 @@ function checkAccess({ access, keyPrefix, ranges }: raft.v1.ManagedUser): Access
   }
 }
 
-function checkRange(message: raft.v1.UserRange.$Properties, at: number): Permission {
+/** @throws RpcError INVALID_ARGUMENT that names the field. */
+export function checkRange(message: raft.v1.UserRange.$Properties, field: string): Permission {
   const range = new UserRange(message);
   const key = toByteString(range.key);
   const rangeEnd = toByteString(range.rangeEnd);
   if (key === "" || (rangeEnd !== "" && rangeEnd !== "\0" && key >= rangeEnd)) {
     throw invalid(
-      `user.ranges[${at}] must have a key that is below its range_end, found ${quoted(key)} and ${quoted(rangeEnd)}`,
+      `${field} must have a key that is below its range_end, found ${quoted(key)} and ${quoted(rangeEnd)}`,
     );
   }
   if (!range.read && !range.write) {
-    throw invalid(`user.ranges[${at}] must have read, write or both`);
+    throw invalid(`${field} must have read, write or both`);
   }
   const single = range.read ? "read" : "write";
   return { type: range.read && range.write ? "readwrite" : single, key, rangeEnd };
@@ -137,16 +142,20 @@ function toAccessFields(access: Access): raft.v1.ManagedUser.$Shape {
     case "ranges":
       return {
         access: UserAccess.USER_ACCESS_RANGES,
-        ranges: access.permissions.map(({ type, key, rangeEnd }) => ({
-          key: fromByteString(key),
-          rangeEnd: fromByteString(rangeEnd),
-          read: type !== "write",
-          write: type !== "read",
-        })),
+        ranges: access.permissions.map(toUserRange),
       };
     default:
       return assertNever(access);
   }
+}
+
+export function toUserRange({ type, key, rangeEnd }: Permission): Range {
+  return {
+    key: fromByteString(key),
+    rangeEnd: fromByteString(rangeEnd),
+    read: type !== "write",
+    write: type !== "read",
+  };
 }
 
 function quoted(text: string): string {

@@ -31,6 +31,12 @@ export function closedAs(cluster: unknown): ClosedAs | null {
   return (["target", "fenced"] as const).find((as) => CLOSED_REASONS[as].closed === reason) ?? null;
 }
 
+/** Returns true if the cluster is a mirror's target, or was one when it was last closed. */
+export function wasMirrorTarget(cluster: RaftCluster): boolean {
+  const reason = textAt(closedCondition(cluster), "reason");
+  return Object.values(CLOSED_REASONS.target).some((one) => one === reason);
+}
+
 /** Returns true if the cluster makes no backups until its mirror is promoted. */
 export function backupsWait(cluster: RaftCluster, closed = closedAs(cluster)): boolean {
   return closed === "target" && cluster.spec.backup?.whileStandby !== true;

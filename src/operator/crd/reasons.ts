@@ -157,6 +157,7 @@ export interface ClusterReasons {
   };
   SpecSupported: { True: "AllFieldsSupported"; False: "KeyValueOnly" };
   UsersDeclared: { True: "AllUsersDeclared"; False: "UsersWithoutRaftUser" };
+  TenantRulesApplied: { True: "AllRulesApplied"; False: "TenantRuleRefused" | "UnknownTenant" };
   CertificatesLoaded: { True: "Loaded"; False: "Loading" | "SecretUnusable" };
   StorageLimited: { True: "AllUsersLimited"; False: "UsersWithoutStorageLimit" };
   ZonesBalanced: { True: "NoZoneHasMajority"; False: "MajorityInOneZone" | "HalfInOneZone" };

@@ -32,3 +32,21 @@ export function capLimits(limits: SpecLimits, max: SpecLimits = {}): SpecLimits 
     ...(callsPerSecond !== undefined && isCapped("callsPerSecond") ? { callsPerSecond } : {}),
   };
 }
+
+/** Returns true if one of the limits allows more than its maximum. */
+export function exceedsLimits(limits: UserLimits, max: UserLimits): boolean {
+  return (["storageBytes", "watches", "callsPerSecond"] as const).some(
+    (name) => (limits[name] || Infinity) > (max[name] || Infinity),
+  );
+}
+
+/** Converts a node's limits back, and spells the storage limit as `wanted` does if it is equal. */
+export function toSpecLimits(limits: UserLimits, wanted: SpecLimits): SpecLimits {
+  const { storageBytes, watches, callsPerSecond } = limits;
+  const spelt = toUserLimits(wanted).storageBytes === storageBytes ? wanted.storage : undefined;
+  return {
+    ...(storageBytes > 0 && { storage: spelt ?? String(storageBytes) }),
+    ...(watches > 0 && { watches }),
+    ...(callsPerSecond > 0 && { callsPerSecond }),
+  };
+}

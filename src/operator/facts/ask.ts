@@ -11,6 +11,7 @@ import type { MemberSettings } from "./member-settings.ts";
 import type { RestoreObservation } from "./restore-host.ts";
 import { activeRestore, isIrreversible } from "../crd/restore.ts";
 import type { RetainedStatus } from "../crd/retention.ts";
+import type { RulesOutcome } from "../crd/tenant-rules.ts";
 import type { ProtectionCheck } from "./protection.ts";
 import type { CertificateState } from "../cluster-certificates/certificate-keeper.ts";
 
@@ -65,6 +66,11 @@ export interface ClusterObservation
    * absent if that is not known.
    */
   readonly undeclaredUsers?: readonly string[] | null;
+  /**
+   * How far the tenants follow the owner's present rules, or null if that is not known yet. It is
+   * absent where nothing applies those rules.
+   */
+  readonly tenantRules?: RulesOutcome | null | undefined;
   /**
    * Why the nodes refused the authentication settings that the spec asks for. It is absent if they
    * did not refuse.

@@ -1,5 +1,6 @@
 import type { ClosedReason } from "../../model/closure.ts";
 import { reportedReasons } from "../../model/closure-texts.ts";
+import type { UserRange } from "../../model/user-ranges.ts";
 import { MANAGED_USERS } from "../../gen/methods.ts";
 import { raft } from "../../gen/proto.js";
 import type { UserLimits } from "../crd/user-limits.ts";
@@ -16,15 +17,12 @@ export interface ManagedUser {
    * empty for other users.
    */
   readonly keyPrefix: string;
-  readonly ranges: readonly {
-    readonly key: Uint8Array;
-    readonly rangeEnd: Uint8Array;
-    readonly read: boolean;
-    readonly write: boolean;
-  }[];
+  readonly ranges: readonly UserRange[];
   readonly limits: UserLimits;
   /** The user's password, or null if the user logs in with a certificate. */
   readonly password: string | null;
+  /** If true, a user without a password accepts no certificates either. */
+  readonly isLocked?: boolean;
   /**
    * The user's certificates from before this time are revoked. Changing the time also revokes
    * earlier passwords and tokens.
@@ -69,14 +67,42 @@ export interface StoredUser extends ClosedFields {
   readonly storedBytes: number | null;
   /** The user's key prefix. It is absent unless the user is a tenant. */
   readonly keyPrefix?: string;
+  /** What the user may do. It is absent unless the user exists. */
+  readonly declared?: Pick<ManagedUser, "access" | "keyPrefix" | "ranges" | "limits" | "command">;
+  /** Members before 0.7.0 do not report it. users.proto explains the fields. */
+  readonly login?: {
+    readonly isMirrored: boolean;
+    readonly isUnmanaged: boolean;
+    readonly passwordId: string;
+    readonly hasPassword: boolean;
+  };
+}
+
+/** The most that a user keeps. A limit of 0, or absent ranges, take nothing away. */
+export interface UserRestriction {
+  readonly name: string;
+  readonly maxLimits: UserLimits;
+  readonly ranges?: readonly UserRange[];
+}
+
+export interface ReadUserOptions extends AdminCallOptions {
+  /** The password to compare for `login.hasPassword`. */
+  readonly password?: string;
 }
 
 /**
- * The admin calls with which the operator manages users. Any member accepts them, and each may be
- * repeated. All of them throw AdminError.
+ * The admin calls with which the operator manages users. They are sent to the leader, and each may
+ * be repeated. All of them throw AdminError.
  */
 export interface UserAdmin {
-  readUser(target: AdminTarget, name: string, options: AdminCallOptions): Promise<StoredUser>;
+  readUser(target: AdminTarget, name: string, options: ReadUserOptions): Promise<StoredUser>;
+  listTenants(target: AdminTarget, options: AdminCallOptions): Promise<readonly ListedTenant[]>;
+  /** Takes rights away from a user if it exists, and never changes its credentials. */
+  restrictUser(
+    target: AdminTarget,
+    restriction: UserRestriction,
+    options: AdminCallOptions,
+  ): Promise<void>;
   /** Returns the key prefixes of all tenants whose user was deleted and whose data was kept. */
   listRetained(target: AdminTarget, options: AdminCallOptions): Promise<readonly string[]>;
   /**
@@ -162,9 +188,10 @@ export class UserAdminClient implements UserAdmin {
   async readUser(
     target: AdminTarget,
     name: string,
-    options: AdminCallOptions,
+    { password = "", ...options }: ReadUserOptions,
   ): Promise<StoredUser> {
-    const { users, tenants } = await call(target, MANAGED_USERS.ListUsers, { name }, options);
+    const request = { name, password };
+    const { users, tenants, login } = await call(target, MANAGED_USERS.ListUsers, request, options);
     const user = users.find((one) => one.name === name);
     const tenant = tenants.find((one) => one.userName === name);
     return {
@@ -173,6 +200,8 @@ export class UserAdminClient implements UserAdmin {
       storedBytes: tenant?.isCounted === true ? (tenant.storedBytes ?? 0) : null,
       ...(tenant === undefined ? {} : { keyPrefix: tenant.keyPrefix ?? "" }),
       ...closedFieldsOf(tenant ?? {}),
+      ...(user && { declared: declarationOf(new v1.ManagedUser(user)) }),
+      ...(login && { login: new v1.LoginStatus(login) }),
     };
   }
 
@@ -188,14 +217,14 @@ export class UserAdminClient implements UserAdmin {
     { user, previousUntilMs }: Parameters<UserAdmin["putUser"]>[1],
     options: AdminCallOptions,
   ): Promise<void> {
-    const { access, ranges, password, validFromMs, ...same } = user;
+    const { access, ranges, password, validFromMs, isLocked = false, ...same } = user;
     const validFromSeconds = Math.floor(validFromMs / 1000);
     const request = {
       user: {
         ...same,
         access: ACCESS[access],
         ranges: [...ranges],
-        acceptsCertificates: password === null,
+        acceptsCertificates: password === null && !isLocked,
         certificatesNotBeforeSeconds: validFromSeconds,
         revocation: String(validFromSeconds),
       },
@@ -203,6 +232,15 @@ export class UserAdminClient implements UserAdmin {
       previousPasswordUntilSeconds: Math.floor(previousUntilMs / 1000),
     };
     await call(target, MANAGED_USERS.PutUser, request, options);
+  }
+
+  async restrictUser(
+    target: AdminTarget,
+    { ranges, ...same }: UserRestriction,
+    options: AdminCallOptions,
+  ): Promise<void> {
+    const request = { ...same, narrowsRanges: ranges !== undefined, ranges: [...(ranges ?? [])] };
+    await call(target, MANAGED_USERS.RestrictUser, request, options);
   }
 
   async suspendTenant(
@@ -224,6 +262,18 @@ export class UserAdminClient implements UserAdmin {
   ): Promise<void> {
     await call(target, MANAGED_USERS.DeleteTenantData, { keyPrefix }, options);
   }
+}
+
+function declarationOf(user: raft.v1.ManagedUser): NonNullable<StoredUser["declared"]> {
+  const { storageBytes, watches, callsPerSecond } = new v1.UserLimits(user.limits ?? {});
+  return {
+    // An unknown kind of access counts as the widest.
+    access: (["Tenant", "Ranges"] as const).find((one) => ACCESS[one] === user.access) ?? "Root",
+    keyPrefix: user.keyPrefix,
+    ranges: user.ranges.map((range) => new v1.UserRange(range)),
+    limits: { storageBytes, watches, callsPerSecond },
+    command: user.command,
+  };
 }
 
 function closedFieldsOf(status: Parameters<typeof reportedReasons>[0]): ClosedFields {

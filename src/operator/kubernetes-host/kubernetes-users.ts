@@ -105,6 +105,7 @@ export class KubernetesUsers implements UserHost {
       namespaceLabels,
       secretPlace: `the Secret ${secretNameOf(user)}`,
       changeCommand: editCommand(user.metadata),
+      invocation: "kubectl raft",
     };
   }
 

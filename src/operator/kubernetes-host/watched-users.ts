@@ -1,6 +1,9 @@
+import { valueAt } from "../../utils/json.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
-import { RAFT_USERS } from "../kube-runtime/kube-kinds.ts";
-import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import { restoreVersion } from "../crd/restore.ts";
+import { rulesVersion } from "../crd/tenant-rules.ts";
+import { RAFT_CLUSTERS, RAFT_USERS } from "../kube-runtime/kube-kinds.ts";
+import { conditionOf, isOfKind, type KubeObject } from "../kube-runtime/kube-object.ts";
 import type { WatchedKind } from "../kube-runtime/main-loop.ts";
 import {
   keeping,
@@ -22,6 +25,27 @@ export const WATCHED_USERS: WatchedKind = optionalWatch(RAFT_USERS, {
   versionOf: versionWithoutStatus,
   keeps: keeping(RAFT_USERS, shownUser),
 });
+
+/** The watch for the owner's rules. A cluster without `spec.auth` costs no request. */
+export const WATCHED_FOR_RULES: WatchedKind = optionalWatch(RAFT_CLUSTERS, {
+  primary: true,
+  versionOf: (cluster) =>
+    `${rulesVersion(cluster)} ${restoreVersion(cluster)} ${statusOf(cluster, "Available")}`,
+  keeps: (cluster) => (mayHaveRules(cluster) ? { spec: { auth: {} } } : {}),
+  toKey: (cluster) => (mayHaveRules(cluster) ? keyOf(cluster) : null),
+});
+
+function statusOf(cluster: KubeObject, type: string): string | undefined {
+  return isOfKind(cluster, RAFT_CLUSTERS) ? conditionOf(cluster, type)?.status : undefined;
+}
+
+/** The conditions show a cluster whose `spec.auth` was removed, so that its rules have to end. */
+function mayHaveRules(cluster: KubeObject): boolean {
+  return (
+    valueAt(cluster, "spec", "auth") !== undefined ||
+    ["Authenticated", "TenantRulesApplied"].some((type) => statusOf(cluster, type) !== undefined)
+  );
+}
 
 /** Returns the cluster of a RaftUser or RaftMirror that its watch has cached. */
 export function clusterOfWatched(user: KubeObject): ClusterKey {

@@ -2,6 +2,8 @@ import { someNames } from "../../utils/some-names.ts";
 import type { RestoreStatus } from "../crd/api-types.ts";
 import { retainedFor } from "../crd/retention.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
+import { describeFailure } from "../crd/tenant-rules.ts";
+import { closedNow } from "../verdicts/closed.ts";
 import { endsProcesses, servingPods, unreachablePods } from "../members/restore-places.ts";
 import { planAuthMode } from "../verdicts/auth-mode.ts";
 import { lastCheck } from "./restore-access.ts";
@@ -167,6 +169,9 @@ function open(facts: RestoreFacts): RestoreDecision | null {
   if (planAuthMode(observation).kind !== "done" && observation.authRefusal === undefined) {
     return waitWith(facts, "putting spec.auth.mode in force");
   }
+  if (awaitsSuspensions(facts)) {
+    return waitWith(facts, "putting the suspensions of spec.auth.tenants in force");
+  }
   const awaited = seen.users?.filter(({ isHandled }) => !isHandled).map(({ name }) => name);
   const hasUsers = observation.cluster.spec.auth !== undefined;
   const isDone = awaited === undefined ? !hasUsers : awaited.length === 0;
@@ -176,6 +181,7 @@ function open(facts: RestoreFacts): RestoreDecision | null {
   }
   const refused = (seen.users ?? []).flatMap(({ name, isRefused }) => (isRefused ? [name] : []));
   const warnings = [
+    ...(observation.tenantRules?.failures ?? []).slice(0, 10).map(describeFailure),
     ...(isDone ? [] : [`${who} cannot log in until they are reconciled`]),
     ...(refused.length === 0
       ? []
@@ -187,4 +193,20 @@ function open(facts: RestoreFacts): RestoreDecision | null {
     message: `cluster ${restore.clusterID} serves the backup, and continues at ${restore.report?.stateMachine === undefined ? "revision" : "log index"} ${restore.report?.revision}`,
     ...withWarning(restore, ...warnings),
   });
+}
+
+/**
+ * This wait has no time limit, because its end would let a suspended tenant in. Only a refusal ends
+ * it, which comes from a release that could not have kept that tenant out before either.
+ */
+function awaitsSuspensions({ observation }: RestoreFacts): boolean {
+  const { cluster, tenantRules } = observation;
+  const hasAny = cluster.spec.auth?.tenants?.some(({ suspend }) => suspend === true) === true;
+  if (!hasAny || tenantRules === undefined || closedNow(observation) !== null) {
+    return false;
+  }
+  return (
+    tenantRules?.failures.some(({ kind, refusal }) => kind === "suspend" && refusal === null) ??
+    true
+  );
 }

@@ -1,4 +1,6 @@
 import type { AdminApi } from "../facts/admin-client.ts";
+import type { RaftCluster } from "../crd/api-types.ts";
+import type { RulesOutcome } from "../crd/tenant-rules.ts";
 import type { UndeclaredUsersQuestion } from "../facts/ask.ts";
 import type { Host } from "../facts/host.ts";
 import type { RestoreHost } from "../facts/restore-host.ts";
@@ -69,6 +71,8 @@ export interface ClusterReconcilerDependencies {
     question: UndeclaredUsersQuestion,
     signal: AbortSignal,
   ) => Promise<readonly string[] | null>;
+  /** Says how far the tenants follow the owner's rules, or returns null if that is not known. */
+  readonly tenantRules?: (cluster: RaftCluster) => RulesOutcome | null;
   /** Checks whether `spec.deletionProtection` is enforced. Only Kubernetes can enforce it. */
   readonly checkProtection?: (
     question: ProtectionQuestion,

@@ -178,6 +178,7 @@ export class ReconcilePass {
     const asked = {
       ...(await withLatestBackup(answers, this.#dependencies, this.#signal)),
       undeclaredUsers: (await this.#dependencies.undeclaredUsers?.(question, this.#signal)) ?? null,
+      tenantRules: this.#dependencies.tenantRules?.(seen.cluster),
       protection: (await this.#dependencies.checkProtection?.(question, this.#signal)) ?? null,
     };
     const observation = await this.#keepAuthMode(await this.#keepCredentials(asked));

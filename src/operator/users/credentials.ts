@@ -14,14 +14,13 @@ import { isValidFor } from "../cluster-certificates/user-certificates.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import type { StoredUser } from "../facts/user-admin.ts";
-import { assignedPods, leaderOf } from "../members/identity.ts";
 import {
   type CredentialsRecord,
   type RaftUser,
   type RaftUserStatus,
   userNameOf,
 } from "./raft-user.ts";
-import type { FoundCluster, UserFacts } from "./user-facts.ts";
+import { type FoundCluster, isStandby, sharesCertificates, type UserFacts } from "./user-facts.ts";
 import type { UserSecret } from "./user-host.ts";
 import { recordIn } from "./user-secret.ts";
 
@@ -72,7 +71,7 @@ export function recordOf(
  * Like `recordOf`, but a standby that accepts its primary's certificates takes over the primary's
  * cutoff, because a later one of its own would revoke them at the promotion. A new generation
  * counts as done once a revocation has been copied. Otherwise it takes effect at the promotion.
- * If the primary has deleted the user, its certificates are revoked as for any new user.
+ * If the primary has deleted the user, every standby revokes its credentials as for a new user.
  */
 export function recordAt(
   facts: UserFacts & { readonly cluster: FoundCluster; readonly leader: { stored: StoredUser } },
@@ -89,15 +88,15 @@ export function recordAt(
   } = user.status ?? {};
   const revokes = followsPrimary === true && !leader.stored.exists;
   const own = recordOf(facts, nowMs, { revokes });
-  const isShared = cluster.observation.cluster.spec.tls?.client?.otherSiteSecretName !== undefined;
-  const isStandby = leaderOf(assignedPods(cluster.observation))?.node.closedAs === "target";
+  const isShared = sharesCertificates(cluster);
+  const follows = isStandby(cluster.observation, leader.stored) && leader.stored.exists;
   const isNew = known?.generation !== own.generation;
-  if (!isShared || !isStandby || !leader.stored.exists) {
+  if (!isShared || !follows) {
     const since = isNew || generationSince === undefined ? own.validFrom : generationSince;
     return {
       record: own,
       ...(isShared && { generationSince: since }),
-      ...(followsPrimary && { followsPrimary: false }),
+      ...((follows || followsPrimary) && { followsPrimary: follows }),
     };
   }
   const validFrom = rfc3339(leader.stored.validFromMs);

@@ -7,7 +7,7 @@ import type { ClusterObservation } from "../facts/ask.ts";
 import { matchesLabels } from "../kube-runtime/selectors.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
-import { CLOSED_TEXTS } from "../crd/closed-cluster.ts";
+import { CLOSED_TEXTS, type ClosedAs } from "../crd/closed-cluster.ts";
 import { AdminError } from "../facts/admin-client.ts";
 import { PASSWORD_BYTES_MAX, passwordIn } from "./credentials.ts";
 import { clusterKeyOf, isGuest, keyPrefixOf, type RaftUser, secretNameOf } from "./raft-user.ts";
@@ -29,6 +29,8 @@ export interface UserVerdict {
     | "ClusterPaused"
     | "ClusterClosed"
     | "Suspended"
+    | "TenantClosed"
+    | "PasswordOutdated"
     | "NotAllowed"
     | "TooManyRetained"
     | "NotSupported"
@@ -66,6 +68,7 @@ export type SignerResult = { readonly kind: "found"; readonly ca: CertificateFil
 /** The default of `spec.auth.maxRetained`. */
 const RETAINED_MAX = 10;
 const FAILED_PRECONDITION: number = RPC_CODE.FAILED_PRECONDITION;
+const UNIMPLEMENTED: number = RPC_CODE.UNIMPLEMENTED;
 
 function blocked(reason: UserVerdict["reason"], message: string): Blocked {
   return { kind: "blocked", verdict: { reason, message } };
@@ -177,18 +180,33 @@ export function whyClosed(
   ) {
     return null;
   }
-  return closedVerdict(user, cluster);
+  const closedAs = leaderOf(assignedPods(cluster.observation))?.node.closedAs;
+  return closedAs === undefined ? null : closedVerdict(user, closedAs);
 }
 
-/** Returns null if the cluster is open. */
-export function closedVerdict(user: RaftUser, cluster: FoundCluster): UserVerdict | null {
-  const closedAs = leaderOf(assignedPods(cluster.observation))?.node.closedAs;
-  return closedAs === undefined
-    ? null
-    : {
-        reason: "ClusterClosed",
-        message: `${clusterText(user)} is ${CLOSED_TEXTS[closedAs]}: its users are created, changed or deleted when it opens`,
-      };
+export function closedVerdict(user: RaftUser, closedAs: ClosedAs): UserVerdict {
+  return {
+    reason: "ClusterClosed",
+    message: `${clusterText(user)} is ${CLOSED_TEXTS[closedAs]}: its users are created, changed or deleted when it opens`,
+  };
+}
+
+export function withNote({ reason, message }: UserVerdict, note: string): UserVerdict {
+  return { reason, message: `${message}; ${note}` };
+}
+
+/** Returns why the leader has refused a call, or null if the call merely has to be repeated. */
+export function refusalOf({ detail, message }: AdminError): string | null {
+  if (detail.code !== "REFUSED") {
+    return null;
+  }
+  return detail.grpcCode === UNIMPLEMENTED
+    ? "the release of the cluster's leader is too old for that, so set spec.image of the cluster to a newer one"
+    : message;
+}
+
+export function whyUnreadable({ unreadable }: UserFacts): UserVerdict | null {
+  return unreadable === undefined ? null : { reason: "Refused", message: unreadable };
 }
 
 export function whyNoPassword({ user, chosenPassword }: UserFacts): UserVerdict | null {

@@ -1,11 +1,20 @@
+import { HostError } from "../crd/host-error.ts";
 import { AdminError, type AdminTarget } from "../facts/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { UserAdmin } from "../facts/user-admin.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
+import { mayHaveCopiedPassword } from "./copied-password.ts";
+import { passwordIn } from "./credentials.ts";
 import { whyNotAllowed } from "./judge-user.ts";
-import { clusterKeyOf, namespacePrefixOf, type RaftUser, userNameOf } from "./raft-user.ts";
+import {
+  clusterKeyOf,
+  keyPrefixOf,
+  namespacePrefixOf,
+  type RaftUser,
+  userNameOf,
+} from "./raft-user.ts";
 import type { SharedClusters } from "./shared-clusters.ts";
-import type { LeaderAnswer, UserFacts } from "./user-facts.ts";
+import { isStandby, type LeaderAnswer, type UserFacts } from "./user-facts.ts";
 import type { UserHost, UserObservation } from "./user-host.ts";
 
 export const CALL_DEADLINE_MS = 10_000;
@@ -23,7 +32,7 @@ export async function lookAtUser(
   signal: AbortSignal,
 ): Promise<UserFacts> {
   const [seen, cluster] = await Promise.all([
-    dependencies.host.observe(user, signal),
+    dependencies.host.observe(user, signal).catch((error: unknown) => withoutSecrets(user, error)),
     dependencies.clusters.read(clusterKeyOf(user), signal),
   ]);
   const facts = { ...seen, cluster };
@@ -36,6 +45,15 @@ export async function lookAtUser(
     return { ...facts, leader: { kind: "unavailable", why: "it was not asked" } };
   }
   return { ...facts, leader: await askLeader(seen, cluster.observation, dependencies, signal) };
+}
+
+/** A Secret that cannot be read must not hold up a revocation or a deletion. */
+function withoutSecrets(user: RaftUser, error: unknown): Omit<UserFacts, "cluster" | "leader"> {
+  if (!(error instanceof HostError && ["FORBIDDEN", "INVALID"].includes(error.code))) {
+    throw error;
+  }
+  const missing = { secret: null, chosenPassword: null, secretPlace: "", changeCommand: "" };
+  return { user, ...missing, namespaceLabels: error.message, unreadable: error.message };
 }
 
 export type UsersLeader =
@@ -73,7 +91,7 @@ export function usersLeader(observation: ClusterObservation): UsersLeader {
 }
 
 async function askLeader(
-  { user, namespaceLabels }: UserObservation,
+  { user, namespaceLabels, chosenPassword }: UserObservation,
   observation: ClusterObservation,
   { clusters, users }: LookDependencies,
   signal: AbortSignal,
@@ -85,14 +103,21 @@ async function askLeader(
   const { target } = leader;
   try {
     const options = { deadlineMs: CALL_DEADLINE_MS, signal };
-    const stored = await users.readUser(target, userNameOf(user), options);
+    const mayBeCopied = mayHaveCopiedPassword(user, observation);
+    const password = mayBeCopied ? passwordIn(chosenPassword) : "";
+    const stored = await users.readUser(target, userNameOf(user), { ...options, password });
+    const wasDeleted =
+      mayBeCopied &&
+      !stored.exists &&
+      (isStandby(observation, stored) || user.status?.copiedPassword?.state === "Absent") &&
+      (await users.listRetained(target, options)).includes(keyPrefixOf(user) ?? "");
     // A user with a record of credentials was admitted earlier, even if a restore has lost it.
     const isNew = !stored.exists && user.status?.credentials === undefined;
     const all =
       isNew && namespaceLabels !== null ? await users.listRetained(target, options) : null;
     const own = namespacePrefixOf(user.metadata);
     const retained = all?.filter((prefix) => prefix.startsWith(own)) ?? null;
-    return { kind: "answered", target, stored, retained };
+    return { kind: "answered", target, stored, retained, wasDeleted };
   } catch (error) {
     signal.throwIfAborted();
     if (!(error instanceof AdminError)) {

@@ -1,11 +1,11 @@
-import type { RaftCluster, RaftClusterSpec } from "../crd/api-types.ts";
+import type { RaftCluster } from "../crd/api-types.ts";
 import type { ClusterKey } from "../crd/names.ts";
+import { ruleFor } from "../crd/tenant-rules.ts";
 import { capLimits, type SpecLimits, toUserLimits } from "../crd/user-limits.ts";
 import type { ManagedUser } from "../facts/user-admin.ts";
 import { closureVersion } from "../crd/closed-cluster.ts";
 import {
   type CredentialsRecord,
-  isGuest,
   keyPrefixOf,
   type RaftUser,
   type RaftUserSpec,
@@ -25,24 +25,10 @@ export function limitsInForce(user: RaftUser, cluster: RaftCluster): SpecLimits 
   const { access, limits } = user.spec;
   const asked = { ...auth?.defaultLimits, ...limits };
   if (access === "Tenant") {
-    const ofAll = isGuest(user) ? auth?.maxLimits : undefined;
-    return capLimits(asked, { ...ofAll, ...ownersEntry(user, cluster)?.maxLimits });
+    return capLimits(asked, ruleFor(user.metadata, cluster).maxLimits);
   }
   const { storage: _ofTenants, ...others } = asked;
   return access === "Root" ? {} : others;
-}
-
-type OwnersEntry = NonNullable<NonNullable<RaftClusterSpec["auth"]>["tenants"]>[number];
-
-/** Returns what the cluster's owner has decided about this user, if it is a tenant. */
-export function ownersEntry(
-  { metadata, spec }: RaftUser,
-  cluster: RaftCluster,
-): OwnersEntry | undefined {
-  return cluster.spec.auth?.tenants?.find(
-    ({ namespace, name }) =>
-      spec.access === "Tenant" && namespace === metadata.namespace && name === metadata.name,
-  );
 }
 
 /** Converts a RaftUser to the user definition that is sent to its cluster. */
@@ -60,12 +46,16 @@ export function managedUserOf(
     name: userNameOf(user),
     access: spec.access,
     keyPrefix: keyPrefixOf(user) ?? "",
-    ranges: (spec.ranges ?? []).map(rangeOf),
+    ranges: rangesOf(user),
     limits: toUserLimits(limitsInForce(user, facts.cluster)),
     password: facts.password,
     validFromMs: Date.parse(facts.record.validFrom),
     command: facts.command,
   };
+}
+
+export function rangesOf({ spec }: RaftUser): ManagedUser["ranges"] {
+  return (spec.ranges ?? []).map(rangeOf);
 }
 
 function rangeOf({

@@ -1,12 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { describeInvisibleEnds } from "../../utils/invisible-ends.ts";
-import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import { DAY_MS, WARNING } from "../cluster-certificates/lifetimes.ts";
 import { FINALIZER } from "../crd/api-types.ts";
 import { COPY_WAIT_TEXT, mayBeIncomplete, originalOf } from "../crd/record.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { rotationForUsers } from "../crd/rotation.ts";
-import type { AdminTarget } from "../facts/admin-client.ts";
+import { ownersEntry } from "../crd/tenant-rules.ts";
 import type { ManagedUser } from "../facts/user-admin.ts";
 import {
   certificateLifeMs,
@@ -29,56 +28,25 @@ import {
   whyNotTrusted,
   whySecretIsTaken,
   whyTooManyRetained,
+  whyUnreadable,
+  withNote,
 } from "./judge-user.ts";
-import { assignedPods, leaderOf } from "../members/identity.ts";
-import { limitsInForce, managedUserOf, ownersEntry } from "./managed-user.ts";
+import { limitsInForce, managedUserOf } from "./managed-user.ts";
 import {
   type CredentialsRecord,
-  isGuest,
   keyPrefixOf,
   type RaftUserStatus,
   secretNameOf,
   userNameOf,
 } from "./raft-user.ts";
-import type { UserFacts } from "./user-facts.ts";
-import type { UserSecret } from "./user-host.ts";
-import { buildUserSecret, type Login, type SecretSource } from "./user-secret.ts";
+import { copiedPasswordOf, whyPasswordIsHeld } from "./copied-password.ts";
+import { planWithdrawal } from "./plan-withdrawal.ts";
+import { planWithholding } from "./standby-rights.ts";
+import { dueSuspension, withClosure } from "./tenant-closure.ts";
+import { isStandby, sharesCertificates, type UserFacts } from "./user-facts.ts";
+import { buildUserSecret, type Login } from "./user-secret.ts";
+import { report, type UserStep } from "./user-step.ts";
 import { reportedBytes } from "./user-status.ts";
-
-export type UserStep =
-  | { readonly kind: "addFinalizer" }
-  /**
-   * Writes decisions that cannot be derived again later, such as when the credentials became valid,
-   * to the RaftUser's status before any step relies on them.
-   */
-  | { readonly kind: "record"; readonly fields: RaftUserStatus }
-  | { readonly kind: "putUser"; readonly target: AdminTarget; readonly user: ManagedUser }
-  | {
-      readonly kind: "suspend";
-      readonly target: AdminTarget;
-      readonly keyPrefix: string;
-      readonly isSuspended: boolean;
-    }
-  | { readonly kind: "writeSecret"; readonly secret: UserSecret }
-  | { readonly kind: "issue"; readonly source: SecretSource; readonly ca: CertificateFiles }
-  /**
-   * Deletes the user from its cluster, then the keys under `keyPrefix` if that is set, and then
-   * removes the RaftUser's finalizer.
-   */
-  | { readonly kind: "remove"; readonly target: AdminTarget; readonly keyPrefix: string | null }
-  /** Removes only the finalizer. `problem` says why the user may still exist in its cluster. */
-  | { readonly kind: "release"; readonly problem: string | null }
-  /**
-   * Writes the `Ready` condition to the RaftUser's status, which is the last step of a reconcile.
-   */
-  | {
-      readonly kind: "report";
-      readonly verdict: UserVerdict;
-      /** The part of the verdict's message that deserves a Warning event, although all works. */
-      readonly warning?: string;
-      readonly fields?: RaftUserStatus;
-    }
-  | { readonly kind: "nothing" };
 
 export interface UserPlanContext {
   readonly nowMs: number;
@@ -95,6 +63,10 @@ export interface UserPlanContext {
    * permissions there and cannot retry later.
    */
   readonly isLastChance: boolean;
+  /** It is set once this reconcile has taken the step `applyRules`. */
+  readonly rules?: { readonly refusal: string | null };
+  /** It is set once the cluster has refused the whole user in this reconcile. */
+  readonly refusal?: UserVerdict;
 }
 
 /** Decides the next step for a RaftUser. Has no side effects. */
@@ -103,15 +75,36 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
   if (user.metadata.deletionTimestamp !== undefined || context.isLastChance) {
     return planDeletion(facts, context);
   }
-  // This comes first, so that a team cannot avoid its suspension by breaking its own RaftUser.
-  const suspension = planSuspension(facts);
-  if (suspension !== null) {
-    return suspension;
+  const step = planOwnStep(facts, context);
+  const reached = reach(facts);
+  if (reached.kind === "blocked") {
+    return step;
   }
+  // A suspension comes after the steps that may take access away, and before any new credentials.
+  const isLate = step.kind === "writeSecret" || step.kind === "issue" || step.kind === "report";
+  if (isLate && context.rules === undefined && dueSuspension(reached.facts) !== null) {
+    return { kind: "applyRules" };
+  }
+  if (step.kind !== "record" && step.kind !== "report") {
+    return step;
+  }
+  const copiedPassword = copiedPasswordOf(reached.facts);
+  const fields = { ...step.fields, ...(copiedPassword && { copiedPassword }) };
+  const refusal = context.rules?.refusal ?? null;
+  return step.kind === "record"
+    ? { ...step, fields }
+    : { ...step, fields, verdict: withClosure(step.verdict, reached.facts, refusal) };
+}
+
+function planOwnStep(facts: UserFacts, context: UserPlanContext): UserStep {
+  const { user } = facts;
   const obstacle =
-    whyNotAllowed(facts) ?? whyNoPassword(facts) ?? whyCopyWaits(facts, context.nowMs);
+    whyUnreadable(facts) ??
+    whyNotAllowed(facts) ??
+    whyNoPassword(facts) ??
+    whyCopyWaits(facts, context.nowMs);
   if (obstacle !== null) {
-    return report(obstacle);
+    return planWithdrawal(facts, obstacle, context.nowMs);
   }
   const reached = reach(facts);
   if (reached.kind === "blocked") {
@@ -137,63 +130,60 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
     const names = { userName: userNameOf(user), ...(keyPrefix === null ? {} : { keyPrefix }) };
     return { kind: "record", fields: { ...names, ...origin, clusterUID, credentials: record } };
   }
-  const { target, stored } = reached.facts.leader;
+  return planRecorded(reached.facts, record, context);
+}
+
+/** Decides the next step once the status says which credentials are valid. */
+function planRecorded(
+  facts: ReachedFacts,
+  record: CredentialsRecord,
+  context: UserPlanContext,
+): UserStep {
+  const {
+    user,
+    cluster: { observation },
+    leader: { target, stored },
+  } = facts;
+  const { nowMs, refusal } = context;
   const password = passwordOf(facts, record, context.newPassword);
+  const wanted = { record, password, nowMs, isSuspensionRefused: Boolean(context.rules?.refusal) };
+  const obstacle = whyPasswordIsHeld(facts) ?? refusal;
+  // Older members show only by a refusal that their users are copied too.
+  const isCopied =
+    stored.login !== undefined ||
+    obstacle?.reason === "ClusterClosed" ||
+    obstacle?.reason === "PasswordOutdated";
+  if (isStandby(observation, stored) && isCopied) {
+    return planAtStandby(facts, wanted);
+  }
+  if (obstacle !== undefined) {
+    return obstacle.reason === "ClusterClosed"
+      ? report(obstacle)
+      : planWithdrawal(facts, obstacle, nowMs);
+  }
+  const { cluster } = observation;
   const managed = managedUserOf(user, { cluster, record, password, command: facts.changeCommand });
-  return stored.exists && context.wasPut(managed)
-    ? planSecret(reached.facts, { record, password, nowMs: context.nowMs })
+  // A cap may have come and gone since the user was sent.
+  return isDeepStrictEqual(stored.declared?.limits, managed.limits) && context.wasPut(managed)
+    ? planSecret(facts, wanted)
     : { kind: "putUser", target, user: managed };
 }
 
-/** While the whole cluster or the tenant is closed for another reason, the suspension waits. */
-function planSuspension(facts: UserFacts): UserStep | null {
-  const reached = reach(facts);
-  if (reached.kind === "blocked") {
-    return null;
-  }
-  const { user, cluster, leader } = reached.facts;
-  const { keyPrefix, closedAs } = leader.stored;
-  const isSuspended = ownersEntry(user, cluster.observation.cluster)?.suspend === true;
-  const isDue = closedAs === (isSuspended ? undefined : "suspended");
-  const isOpen = leaderOf(assignedPods(cluster.observation))?.node.closedAs === undefined;
-  return keyPrefix !== undefined && isDue && isOpen
-    ? { kind: "suspend", target: leader.target, keyPrefix, isSuspended }
-    : null;
-}
-
 /**
- * Decides the next step after a closed cluster has refused a user. A standby still gets the user's
- * Secret, so that clients can be prepared. The Secret does not change at the promotion, because it
- * depends only on the recorded credentials, which already respect the copied user's revocations.
+ * A standby cannot change its users, but still gets their Secrets, so that clients can be prepared.
+ * A Secret does not change at the promotion, because it depends only on the recorded credentials,
+ * which already respect the copied user's revocations.
  */
-export function planWhileClosed(
-  facts: UserFacts,
-  context: Pick<UserPlanContext, "nowMs" | "newPassword"> & { readonly closed: UserVerdict },
-): UserStep {
-  const { closed, nowMs, newPassword } = context;
-  const reached = reach(facts);
-  if (reached.kind === "blocked") {
-    return report(closed);
+function planAtStandby(facts: ReachedFacts, wanted: WantedSecret): UserStep {
+  const step = planSecret(facts, wanted);
+  if (step.kind !== "report") {
+    return step;
   }
-  const { user, cluster, leader } = reached.facts;
-  if (leaderOf(assignedPods(cluster.observation))?.node.closedAs !== "target") {
-    return report(closed);
-  }
-  const closedAnd = (more: string): UserVerdict => ({
-    ...closed,
-    message: `${closed.message}; ${more}`,
-  });
-  // A certificate logs in as whichever user of its name the mirror has copied. Another namespace
-  // must not get one for a user that may be more than its tenant.
-  if (isGuest(user) && leader.stored.keyPrefix !== keyPrefixOf(user)) {
-    return report(closedAnd("the Secret is created once the mirror has copied this tenant"));
-  }
-  const { record } = recordAt(reached.facts, nowMs);
-  const password = passwordOf(facts, record, newPassword);
-  const step = planSecret(reached.facts, { record, password, nowMs });
-  return step.kind === "report" && ["Ready", "Waiting", "Suspended"].includes(step.verdict.reason)
-    ? { ...step, verdict: closedAnd(step.verdict.message) }
-    : step;
+  const verdict = ["Ready", "Waiting"].includes(step.verdict.reason)
+    ? withNote(closedVerdict(facts.user, "target"), step.verdict.message)
+    : step.verdict;
+  const held = whyPasswordIsHeld(facts);
+  return { ...step, verdict: held === null ? verdict : withNote(verdict, held.message) };
 }
 
 /** Without its Secret, a copy of a RaftUser would get new credentials, and revoke the old ones. */
@@ -205,10 +195,6 @@ function whyCopyWaits({ user, secret }: UserFacts, nowMs: number): UserVerdict |
         message: `waiting for the Secret ${secretNameOf(user)}: ${COPY_WAIT_TEXT}`,
       }
     : null;
-}
-
-function report(verdict: UserVerdict): UserStep {
-  return { kind: "report", verdict };
 }
 
 /**
@@ -234,16 +220,15 @@ function isOnlyUnavailable(facts: UserFacts, { reason }: UserVerdict, nowMs: num
   );
 }
 
-function planSecret(
-  facts: ReachedFacts,
-  known: {
-    readonly record: CredentialsRecord;
-    readonly password: string | null;
-    readonly nowMs: number;
-  },
-): UserStep {
-  const { record, password, nowMs } = known;
-  const { user, secret, cluster } = facts;
+interface WantedSecret {
+  readonly record: CredentialsRecord;
+  readonly password: string | null;
+  readonly nowMs: number;
+  readonly isSuspensionRefused: boolean;
+}
+
+function planSecret(facts: ReachedFacts, wanted: WantedSecret): UserStep {
+  const { user, secret } = facts;
   // A tenant (a user confined to its own key prefix) gets its first credentials only once the
   // cluster requires authentication. In another mode, its keys would be stored without that prefix.
   const isFirst = user.status?.secretName === undefined && secret === null;
@@ -251,6 +236,15 @@ function planSecret(
   if (obstacle !== null) {
     return report(obstacle);
   }
+  if (isFirst && dueSuspension(facts) === "begin") {
+    const reason = wanted.isSuspensionRefused ? "Refused" : "Waiting";
+    return report({ reason, message: "the Secret is written once the tenant is suspended" });
+  }
+  return planWithholding(facts, wanted.record) ?? planLogin(facts, wanted);
+}
+
+function planLogin(facts: ReachedFacts, { record, password, nowMs }: WantedSecret): UserStep {
+  const { user, secret, cluster } = facts;
   const source = { user, record, cluster };
   const keep = (login: Login, fields: RaftUserStatus): UserStep => {
     const wanted = buildUserSecret(source, login);
@@ -287,7 +281,7 @@ function reportInForce(facts: ReachedFacts, fields: RaftUserStatus): UserStep {
   const capped = Object.entries(user.spec.limits ?? {}).flatMap(([name, value]) =>
     Object.entries(limits).some((limit) => isDeepStrictEqual(limit, [name, value])) ? [] : [name],
   );
-  const isNamed = ownersEntry(user, cluster.observation.cluster)?.maxLimits !== undefined;
+  const isNamed = ownersEntry(user.metadata, cluster.observation.cluster)?.maxLimits !== undefined;
   const cap = isNamed ? "spec.auth.tenants" : "spec.auth.maxLimits";
   const note = capped.length === 0 ? "" : `; ${cap} of the cluster lowers ${capped.join(", ")}`;
   const warning = passwordWarning(facts);
@@ -295,7 +289,6 @@ function reportInForce(facts: ReachedFacts, fields: RaftUserStatus): UserStep {
   return {
     kind: "report",
     verdict: whyStandby(facts) ??
-      whySuspended(facts) ??
       whyNotIsolated(facts) ?? {
         reason: "Ready",
         message: warning === null ? message : `${message}; warning: ${warning}`,
@@ -312,24 +305,10 @@ function reportInForce(facts: ReachedFacts, fields: RaftUserStatus): UserStep {
 }
 
 /** A standby that shares its primary's credentials refuses nothing, because no user changes. */
-function whyStandby({ user, cluster }: ReachedFacts): UserVerdict | null {
-  const { observation } = cluster;
-  const isShared = observation.cluster.spec.tls?.client?.otherSiteSecretName !== undefined;
-  const isTarget = leaderOf(assignedPods(observation))?.node.closedAs === "target";
-  return isShared && isTarget ? closedVerdict(user, cluster) : null;
-}
-
-function whySuspended({ user, cluster, leader }: ReachedFacts): UserVerdict | null {
-  if (ownersEntry(user, cluster.observation.cluster)?.suspend !== true) {
-    return null;
-  }
-  return leader.stored.closedAs === "suspended"
-    ? {
-        reason: "Suspended",
-        message:
-          "the cluster's owner has suspended this tenant in spec.auth.tenants; its keys are kept",
-      }
-    : { reason: "Waiting", message: "the tenant will be suspended as soon as it is open" };
+function whyStandby({ user, cluster, leader }: ReachedFacts): UserVerdict | null {
+  return sharesCertificates(cluster) && isStandby(cluster.observation, leader.stored)
+    ? closedVerdict(user, "target")
+    : null;
 }
 
 /** Invisible characters stay in the password, because its clients may already be sending them. */

@@ -78,6 +78,12 @@ export function keyPrefixOf({
   return spec.access === "Tenant" ? `${namespacePrefixOf(metadata)}${metadata.name}/` : null;
 }
 
+/** Returns the RaftUser that has or had this key prefix, or null if none can have it. */
+export function tenantAt(keyPrefix: string): ClusterKey | null {
+  const [, namespace, name] = /^tenants\/([^/]+)\/([^/]+)\/$/.exec(keyPrefix) ?? [];
+  return namespace === undefined || name === undefined ? null : { namespace, name };
+}
+
 /** Returns the prefix that the keys of all tenants of a namespace begin with. */
 export function namespacePrefixOf({ namespace }: Pick<ClusterKey, "namespace">): string {
   return `tenants/${namespace}/`;

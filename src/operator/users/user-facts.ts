@@ -2,12 +2,15 @@ import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import type { AdminTarget } from "../facts/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { StoredUser } from "../facts/user-admin.ts";
+import { assignedPods, leaderOf } from "../members/identity.ts";
 import type { UserObservation } from "./user-host.ts";
 
 /** Everything that is read from the host and the Raft cluster to decide a RaftUser's next step. */
 export interface UserFacts extends UserObservation {
   readonly cluster: ClusterOfUser;
   readonly leader: LeaderAnswer;
+  /** Why the host refuses to read the user's Secrets. They then count as missing. */
+  readonly unreadable?: string;
 }
 
 export interface FoundCluster {
@@ -36,6 +39,18 @@ export type LeaderAnswer =
        * are only read for a new tenant that needs admission, and are null for any other user.
        */
       readonly retained: readonly string[] | null;
+      /** True if a mirror has copied this tenant's keys without a user. */
+      readonly wasDeleted?: boolean;
     }
   | { readonly kind: "unsupported" }
   | { readonly kind: "unavailable"; readonly why: string };
+
+/** Whether a mirror copies the cluster's users. Older members only say that it is a target. */
+export function isStandby(observation: ClusterObservation, { login }: StoredUser): boolean {
+  return login?.isMirrored ?? leaderOf(assignedPods(observation))?.node.closedAs === "target";
+}
+
+/** Whether the cluster and its other site are meant to accept each other's certificates. */
+export function sharesCertificates({ observation }: FoundCluster): boolean {
+  return observation.cluster.spec.tls?.client?.otherSiteSecretName !== undefined;
+}

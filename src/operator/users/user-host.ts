@@ -36,6 +36,8 @@ export interface UserObservation {
   readonly secretPlace: string;
   /** The command that a client is told to use if it tries to change this user. */
   readonly changeCommand: string;
+  /** How people run raftctl on this host. The default is `raftctl`. */
+  readonly invocation?: string;
 }
 
 export interface ClusterForUsers {

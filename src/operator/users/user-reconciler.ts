@@ -13,10 +13,12 @@ import type { ManagedUser } from "../facts/user-admin.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { usersEpoch } from "./managed-user.ts";
 import { certificateLifeMs, createPassword, issueCertificate } from "./credentials.ts";
-import { type UserVerdict, whyClosed } from "./judge-user.ts";
+import { refusalOf, type UserVerdict, whyClosed, withNote } from "./judge-user.ts";
 import { CALL_DEADLINE_MS, lookAtUser, type LookDependencies } from "./look-at-user.ts";
-import { planUser, planWhileClosed, type UserPlanContext, type UserStep } from "./plan-user.ts";
+import { planUser, type UserPlanContext } from "./plan-user.ts";
 import { clusterKeyOf, keyPrefixOf, type RaftUser, userNameOf } from "./raft-user.ts";
+import type { RulesReconciler } from "./rules-reconciler.ts";
+import type { UserStep } from "./user-step.ts";
 import type { UserFacts } from "./user-facts.ts";
 import { buildUserSecret } from "./user-secret.ts";
 import { eventOf, isPassing, normalEvent, statusWith } from "./user-status.ts";
@@ -46,6 +48,7 @@ const STEPS_MAX = 10;
 const ALREADY_EXISTS: number = RPC_CODE.ALREADY_EXISTS;
 
 export interface UserReconcilerDependencies extends LookDependencies {
+  readonly rules: Pick<RulesReconciler, "applyTo">;
   readonly logger: Logger;
   /** Unix time in milliseconds. */
   readonly nowMs: () => number;
@@ -58,7 +61,9 @@ export interface UserReconcilerDependencies extends LookDependencies {
 
 type Report = Extract<UserStep, { kind: "report" }>;
 type LastStep = Extract<UserStep, { kind: "report" | "nothing" }>;
-type Change = Exclude<UserStep, LastStep>;
+type Change = Exclude<UserStep, LastStep | { kind: "applyRules" }>;
+/** What one reconcile has already tried, so that a failure does not hold up its other steps. */
+type Tried = { -readonly [Name in "rules" | "refusal"]?: NonNullable<UserPlanContext[Name]> };
 
 /**
  * Makes a user in a Raft cluster, and the Secret with its credentials, match a RaftUser. It
@@ -99,6 +104,7 @@ export class UserReconciler implements Reconciler {
     key: ClusterKey,
     signal: AbortSignal,
   ): Promise<{ readonly requeueAfterMs: number | null }> {
+    const tried: Tried = {};
     for (let steps = 0; steps < STEPS_MAX; steps += 1) {
       const user = await this.#dependencies.host.readUser(key, signal);
       if (user === null) {
@@ -107,7 +113,7 @@ export class UserReconciler implements Reconciler {
         this.#passwords.delete(keyText(key));
         return { requeueAfterMs: null };
       }
-      const last = await this.#advance(user, signal).catch(reportRefusal);
+      const last = await this.#advance(user, tried, signal).catch(reportRefusal);
       if (last?.kind === "nothing") {
         return { requeueAfterMs: BLOCKED_MS };
       }
@@ -141,21 +147,26 @@ export class UserReconciler implements Reconciler {
   }
 
   /** Executes the next change and returns null, or returns the step that ends the reconcile. */
-  async #advance(user: RaftUser, signal: AbortSignal): Promise<LastStep | null> {
+  async #advance(user: RaftUser, tried: Tried, signal: AbortSignal): Promise<LastStep | null> {
     const facts = await lookAtUser(user, this.#dependencies, signal);
-    const step = this.#plan(facts, { isLastChance: false });
-    const take = async (next: UserStep): Promise<LastStep | null> =>
-      next.kind === "report" || next.kind === "nothing"
-        ? next
-        : await this.#attempt(facts, next, signal);
-    let last = await take(step);
+    const step = this.#plan(facts, { ...tried, isLastChance: false });
+    if (step.kind === "applyRules") {
+      const { rules } = this.#dependencies;
+      tried.rules = { refusal: await rules.applyTo(clusterKeyOf(user), user.metadata, signal) };
+      return null;
+    }
+    const last =
+      step.kind === "report" || step.kind === "nothing"
+        ? step
+        : await this.#attempt(facts, step, signal);
     if (
       step.kind === "putUser" &&
+      step.user.isLocked !== true &&
       last?.kind === "report" &&
-      last.verdict.reason === "ClusterClosed"
+      !isPassing(last.verdict.reason)
     ) {
-      const [nowMs, newPassword] = [this.#dependencies.nowMs(), this.#passwordsOf(user)];
-      last = await take(planWhileClosed(facts, { closed: last.verdict, nowMs, newPassword }));
+      tried.refusal = last.verdict;
+      return null;
     }
     const reason = last?.kind === "report" ? last.verdict.reason : "Waiting";
     if (facts.cluster.kind === "found" && !isPassing(reason) && reason !== "ClusterPaused") {
@@ -166,13 +177,13 @@ export class UserReconciler implements Reconciler {
     return last;
   }
 
-  #plan(facts: UserFacts, { isLastChance }: { readonly isLastChance: boolean }): UserStep {
+  #plan(facts: UserFacts, known: Tried & { readonly isLastChance: boolean }): UserStep {
     const nowMs = this.#dependencies.nowMs();
     const last = this.#put.get(keyText(facts.user.metadata));
     const wasPut = (user: ManagedUser): boolean =>
       last?.digest === digestOf(facts, user) && nowMs - last.atMs < PUT_EVERY_MS;
     const newPassword = this.#passwordsOf(facts.user);
-    return planUser(facts, { nowMs, wasPut, newPassword, isLastChance });
+    return planUser(facts, { nowMs, wasPut, newPassword, ...known });
   }
 
   #passwordsOf({ metadata }: RaftUser): UserPlanContext["newPassword"] {
@@ -197,7 +208,12 @@ export class UserReconciler implements Reconciler {
       signal.throwIfAborted();
       if (error instanceof AdminError) {
         this.#dependencies.clusters.forget(clusterKeyOf(facts.user));
-        return { kind: "report", verdict: whyClosed(error, facts) ?? verdictOf(error, facts.user) };
+        const refusal = refusalOf(error);
+        const verdict =
+          step.kind === "restrict" && refusal !== null
+            ? withNote(step.obstacle, `until then, it keeps its limits and ranges: ${refusal}`)
+            : (whyClosed(error, facts) ?? verdictOf(error, facts.user));
+        return { kind: "report", verdict };
       }
       return reportRefusal(error);
     }
@@ -216,10 +232,10 @@ export class UserReconciler implements Reconciler {
       case "writeSecret":
         await host.writeSecret(facts, step.secret, signal);
         return void this.#passwords.delete(keyText(user.metadata));
-      case "suspend": {
-        const { target, keyPrefix, isSuspended } = step;
+      case "restrict": {
+        this.#put.delete(keyText(user.metadata));
         const options = { deadlineMs: CALL_DEADLINE_MS, signal };
-        return await users.suspendTenant(target, { keyPrefix, isSuspended }, options);
+        return await users.restrictUser(step.target, step.restriction, options);
       }
       case "issue": {
         const { source, ca } = step;

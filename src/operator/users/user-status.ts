@@ -64,7 +64,7 @@ export function eventOf(
   { verdict, warning }: { readonly verdict: UserVerdict; readonly warning?: string },
 ): ClusterEvent | null {
   const { reason, message } = verdict;
-  const isWarned = status?.conditions?.[0]?.message.endsWith(warning ?? "") === true;
+  const isWarned = status?.conditions?.[0]?.message.includes(warning ?? "") === true;
   if (reason === "Ready" && warning !== undefined && !isWarned) {
     return {
       type: "Warning",

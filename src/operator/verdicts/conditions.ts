@@ -23,6 +23,7 @@ import { type ConditionFacts, conditionOf, no, unknown, yes, type VerdictOf } fr
 import { otherClassVerdict, volumeChangeVerdict } from "./volume-change.ts";
 import { volumeGrowth } from "./volume-growth.ts";
 import { formatLimitedVerdict } from "./format-limited.ts";
+import { tenantRulesVerdict } from "./tenant-rules-applied.ts";
 import { withOutage } from "./lasting-outage.ts";
 
 /**
@@ -44,6 +45,7 @@ type OptionalType =
   | "Authenticated"
   | "SpecSupported"
   | "UsersDeclared"
+  | "TenantRulesApplied"
   | "CertificatesLoaded"
   | "StorageLimited"
   | "ZonesBalanced"
@@ -77,6 +79,7 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
     Authenticated: authenticatedVerdict(observation),
     SpecSupported: specSupportedVerdict(observation),
     UsersDeclared: usersDeclaredVerdict(observation),
+    TenantRulesApplied: tenantRulesVerdict(observation),
     CertificatesLoaded: certificatesLoadedVerdict(observation),
     StorageLimited: storageLimitedVerdict(observation),
     ZonesBalanced: zonesBalancedVerdict(facts),
@@ -126,6 +129,7 @@ export function reportConditions(
     ["Authenticated", verdicts.Authenticated],
     ["SpecSupported", verdicts.SpecSupported],
     ["UsersDeclared", verdicts.UsersDeclared],
+    ["TenantRulesApplied", verdicts.TenantRulesApplied],
     ["CertificatesLoaded", verdicts.CertificatesLoaded],
     ["StorageLimited", verdicts.StorageLimited],
     ["ZonesBalanced", verdicts.ZonesBalanced],

@@ -22,6 +22,7 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
   "SpecSupported",
   "StorageLimited",
   "UsersDeclared",
+  "TenantRulesApplied",
   "DeletionProtected",
   "FormatLimited",
   "BackupsScheduled",
@@ -57,7 +58,7 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
  * They cause a warning event even if the condition is new.
  */
 const NEEDS_ACTION =
-  /^Certificate|^FormatLimit|^AuthModeRefused$|^AuthNotEnforced$|^KeyValueOnly$|^AnonymousClients$|^UsersWithoutRaftUser$|^UsersWithoutStorageLimit$|^MajorityInOneZone$|^HalfInOneZone$|^ProtectionNotEnforced$|^InvalidSchedule$|^BackupsNotSupported$/;
+  /^Certificate|^FormatLimit|^AuthModeRefused$|^AuthNotEnforced$|^KeyValueOnly$|^AnonymousClients$|^UsersWithoutRaftUser$|^TenantRuleRefused$|^UnknownTenant$|^UsersWithoutStorageLimit$|^MajorityInOneZone$|^HalfInOneZone$|^ProtectionNotEnforced$|^InvalidSchedule$|^BackupsNotSupported$/;
 
 /**
  * Returns the events that report the differences between the resource's current status and the next

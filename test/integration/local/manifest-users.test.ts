@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { cp, mkdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { eventually } from "../../support/eventually.ts";
 import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const CLUSTER = `  replicas: 1
@@ -146,4 +147,14 @@ it("creates, keeps, changes and removes the users of a manifest", async () => {
   expect((await raftctl.run("local", "env", "--user", "c")).stderr).toContain(
     'has no RaftUser "c"',
   );
+
+  // The owner's rules reach a tenant that has no RaftUser, and a mistyped entry is reported.
+  const entries =
+    "tenants: [{namespace: team, name: b, suspend: true}, {namespace: x, name: typo}]";
+  await raftctl.specify(CLUSTER.replace("auth: {", `auth: {${entries}, `));
+  await succeed(...up, "--yes", "-f", raftctl.manifest);
+  await eventually(async () => {
+    expect(JSON.stringify(await tenants())).toContain("suspended");
+    expect(await succeed("status")).toContain("x/typo");
+  });
 });

@@ -3,12 +3,15 @@ import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { createCa, issueLeaf } from "../../../src/operator/cluster-certificates/issue.ts";
 import type { AuthMode, ClusterEvent } from "../../../src/operator/crd/api-types.ts";
-import { AdminClient, type AdminTarget } from "../../../src/operator/facts/admin-client.ts";
+import { MANAGED_USERS } from "../../../src/gen/methods.ts";
+import { AdminClient, type AdminTarget, call } from "../../../src/operator/facts/admin-client.ts";
 import type { UndeclaredUsersQuestion } from "../../../src/operator/facts/ask.ts";
 import { HostError } from "../../../src/operator/crd/host-error.ts";
 import { listAt } from "../../../src/utils/json.ts";
 import { type UserAdmin, UserAdminClient } from "../../../src/operator/facts/user-admin.ts";
 import type { RaftUserStatus } from "../../../src/operator/users/raft-user.ts";
+import type { RulesOutcome } from "../../../src/operator/crd/tenant-rules.ts";
+import { RulesReconciler } from "../../../src/operator/users/rules-reconciler.ts";
 import { SharedClusters } from "../../../src/operator/users/shared-clusters.ts";
 import { UserReconciler } from "../../../src/operator/users/user-reconciler.ts";
 import { KubernetesUsers } from "../../../src/operator/kubernetes-host/kubernetes-users.ts";
@@ -96,6 +99,8 @@ export class UserWorld {
   supportsUsers = true;
   /** Is called before and after each user is sent to the node, and may throw. */
   aroundPut: () => void = () => undefined;
+  /** If this is true, the node lacks the calls and fields that came after the first tenants. */
+  isOlder = false;
   host: KubernetesUsers;
   reconciler: UserReconciler;
   /** How often `usersDeclared` has asked the node for its users. */
@@ -290,28 +295,62 @@ export class UserWorld {
     };
   }
 
-  createReconciler(host: UserHost): UserReconciler {
+  /** Applies the owner's rules without reconciling any RaftUser. */
+  async applyRules(): Promise<RulesOutcome | null> {
+    const rules = this.#createRules(this.#clusters(this.host));
+    return (await rules.reconcile(keyOf("default/demo"), SIGNAL)).outcome;
+  }
+
+  stored(name: string): ReturnType<UserAdmin["readUser"]> {
+    return new UserAdminClient().readUser(this.#target(), name, PATIENT);
+  }
+
+  #createRules(clusters: SharedClusters): RulesReconciler {
+    return new RulesReconciler({ clusters, users: this.#users(), onChanged: () => undefined });
+  }
+
+  async #callUnknownMethod(): Promise<void> {
+    const method = { ...MANAGED_USERS.DeleteUser, path: "/raft.v1.ManagedUsers/Unknown" };
+    await call(this.#target(), method, {}, PATIENT);
+  }
+
+  #users(): UserAdmin {
     const real = new UserAdminClient();
-    const nowMs = (): number => this.nowMs;
-    const users: UserAdmin = {
-      readUser: (target, name) => {
+    return {
+      readUser: async (target, name, options) => {
         this.userReads += 1;
-        return real.readUser(this.#target(target), name, PATIENT);
+        const stored = await real.readUser(this.#target(target), name, { ...options, ...PATIENT });
+        const { login: _login, ...older } = stored;
+        return this.isOlder ? older : stored;
       },
+      listTenants: (target) => real.listTenants(this.#target(target), PATIENT),
+      restrictUser: (target, wish) =>
+        this.isOlder
+          ? this.#callUnknownMethod()
+          : real.restrictUser(this.#target(target), wish, PATIENT),
       listRetained: (target) => real.listRetained(this.#target(target), PATIENT),
       putUser: async (target, put) => {
         this.aroundPut();
         await real.putUser(this.#target(target), put, PATIENT);
         this.aroundPut();
       },
-      suspendTenant: (target, wish) => real.suspendTenant(this.#target(target), wish, PATIENT),
+      suspendTenant: (target, wish) =>
+        this.isOlder
+          ? this.#callUnknownMethod()
+          : real.suspendTenant(this.#target(target), wish, PATIENT),
       deleteUser: (target, name) => real.deleteUser(this.#target(target), name, PATIENT),
       deleteKeys: (target, prefix) => real.deleteKeys(this.#target(target), prefix, PATIENT),
     };
+  }
+
+  createReconciler(host: UserHost): UserReconciler {
+    const nowMs = (): number => this.nowMs;
+    const clusters = this.#clusters(host);
     return new UserReconciler({
       host,
-      clusters: this.#clusters(host),
-      users,
+      clusters,
+      users: this.#users(),
+      rules: this.#createRules(clusters),
       logger: { ...SILENT_LOGGER, warn: (message) => void this.warnings.push(message) },
       nowMs,
       onCreated: () => undefined,

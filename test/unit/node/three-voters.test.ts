@@ -51,6 +51,26 @@ describe("three voters on a memory network", () => {
     expect(cluster.rows(2)).toEqual(["before", "a"]);
   });
 
+  it("append a proposal with a premise only at the leader, and only while it holds", async () => {
+    const leader = await startThree(cluster);
+    const index = await cluster.during(leader.read(FOREVER));
+    const isBrokenBy = (data: Uint8Array): boolean => Buffer.from(data).toString() === "rival";
+    const options = { ...FOREVER, premise: { index, isBrokenBy } };
+
+    const [forwarded, , , , late] = await cluster.during(
+      Promise.all([
+        rejection(cluster.member(2).node.propose(bytes("forwarded"), options)),
+        leader.propose(bytes("other"), FOREVER),
+        leader.propose(bytes("early"), options),
+        leader.propose(bytes("rival"), FOREVER),
+        rejection(leader.propose(bytes("late"), options)),
+      ]),
+    );
+
+    expect([forwarded, late]).toMatchObject([{ code: "NOT_LEADER" }, { code: "PROPOSAL_DROPPED" }]);
+    expect(cluster.rows(1)).toEqual(["before", "other", "early", "rival"]);
+  });
+
   it("go on when the leader is cut off, and tell its proposers what they can know", async () => {
     const old = await startThree(cluster);
     cluster.network.cut(1, 2);

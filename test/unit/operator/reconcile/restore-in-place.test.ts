@@ -7,6 +7,7 @@ import {
   type RestoreStatus,
 } from "../../../../src/operator/crd/api-types.ts";
 import { RESTORE, type RestoreRequest } from "../../../../src/operator/crd/restore.ts";
+import type { RulesOutcome } from "../../../../src/operator/crd/tenant-rules.ts";
 import type {
   DeclaredUser,
   Filling,
@@ -40,6 +41,7 @@ class Scene implements RestoreHost {
     holdsClients: true,
   };
   users: readonly DeclaredUser[] = [];
+  rules: RulesOutcome | null = null;
   nowMs = 1_000_000;
   /** The operator is killed when it reaches the crash point with this number. */
   deathAt = Infinity;
@@ -147,6 +149,7 @@ class Scene implements RestoreHost {
           host: this.world,
           admin: this.world,
           restores: this,
+          tenantRules: () => this.rules,
           logger: SILENT_LOGGER,
           now: () => this.nowMs,
           newClusterId: () => crypto.randomUUID(),
@@ -408,6 +411,27 @@ describe("a restore in place", () => {
     await scene.confirm();
 
     scene.expectUnchanged("Failed", "the authentication mode has changed from Off to Require");
+  });
+
+  it("keeps clients out until the suspensions are in force, however long that takes", async () => {
+    const scene = await Scene.start();
+    const cluster = scene.world.current();
+    const auth = { mode: "Off", tenants: [{ namespace: "a", name: "b", suspend: true }] } as const;
+    scene.world.cluster = { ...cluster, spec: { ...cluster.spec, auth } };
+    await scene.ask();
+    await scene.confirm();
+    scene.nowMs += 3_600_000;
+    scene.rules = { failures: [{ kind: "suspend", tenant: "a/b", refusal: null }], unknown: [] };
+    await scene.run();
+    expect([scene.restore?.phase, scene.admitted]).toEqual(["Opening", undefined]);
+
+    scene.rules = { failures: [], unknown: ["a/b"] };
+    await scene.run();
+
+    expect(scene.admitted).toBe(scene.restore?.clusterID);
+    expect(scene.world.current().status?.conditions).toContainEqual(
+      expect.objectContaining({ type: "TenantRulesApplied", reason: "UnknownTenant" }),
+    );
   });
 
   it("keeps clients out until the present users are in force", async () => {

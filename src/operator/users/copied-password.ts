@@ -1,0 +1,117 @@
+/**
+ * A standby's `passwordSecretName` may still hold a password that the primary has revoked, and no
+ * cluster remembers those. So it replaces a copied password only if it is known to be newer: the
+ * Secret has once held the copied password, or it has changed since the promotion.
+ */
+import { createHmac } from "node:crypto";
+import { wasMirrorTarget } from "../crd/closed-cluster.ts";
+import { rfc3339 } from "../crd/rfc3339.ts";
+import type { ClusterObservation } from "../facts/ask.ts";
+import { assignedPods, leaderOf } from "../members/identity.ts";
+import { passwordIn } from "./credentials.ts";
+import type { ReachedFacts, UserVerdict } from "./judge-user.ts";
+import type { RaftUser, RaftUserStatus } from "./raft-user.ts";
+import { isStandby } from "./user-facts.ts";
+
+export type CopiedPassword = NonNullable<RaftUserStatus["copiedPassword"]>;
+
+const SETTLED: CopiedPassword = { state: "Settled" };
+const DIGITS = 16;
+
+/** Whether the user has a chosen password, while the cluster's may have come from a mirror. */
+export function mayHaveCopiedPassword(user: RaftUser, observation: ClusterObservation): boolean {
+  const isTarget = leaderOf(assignedPods(observation))?.node.closedAs === "target";
+  return (
+    user.spec.authentication.passwordSecretName !== undefined &&
+    (isTarget || isUnsettled(user, observation))
+  );
+}
+
+/** A RaftUser that is new, or that an older operator has reconciled, has no record of its own. */
+function isUnsettled({ status }: RaftUser, observation: ClusterObservation): boolean {
+  if (status?.copiedPassword !== undefined) {
+    return status.copiedPassword.state !== "Settled";
+  }
+  const hasWaited =
+    status?.secretName === undefined || status.conditions?.[0]?.reason === "ClusterClosed";
+  return status?.followsPrimary === true || (hasWaited && wasMirrorTarget(observation.cluster));
+}
+
+/** Returns the next value of `status.copiedPassword`, or null if the user needs none. */
+export function copiedPasswordOf(facts: ReachedFacts): CopiedPassword | null {
+  const { user, cluster, leader } = facts;
+  const known = user.status?.copiedPassword;
+  const follows = isStandby(cluster.observation, leader.stored);
+  const isChosen = user.spec.authentication.passwordSecretName !== undefined;
+  if (!isChosen || !(follows || isUnsettled(user, cluster.observation))) {
+    return known === undefined ? null : SETTLED;
+  }
+  const before = known?.state === "Following" || known?.state === "Held" ? known : null;
+  if (before === null && !leader.stored.exists && leader.wasDeleted !== true) {
+    return follows ? { state: "Absent" } : SETTLED;
+  }
+  // Older members cannot compare passwords, so the first one that is seen counts as the same.
+  const isSame = leader.stored.login?.hasPassword ?? (before === null && leader.stored.exists);
+  const knownID = isSame ? passwordIdIn(facts) : before?.knownID;
+  const next = { ...generationOf(facts, before), ...(knownID !== undefined && { knownID }) };
+  return follows ? { ...next, state: "Following" } : afterPromotion(facts, next, before?.heldID);
+}
+
+function afterPromotion(
+  facts: ReachedFacts,
+  copied: Omit<CopiedPassword, "state">,
+  heldID: string | undefined,
+): CopiedPassword {
+  const password = passwordIn(facts.chosenPassword);
+  if (password === "") {
+    return { ...copied, state: "Held", ...(heldID !== undefined && { heldID }) };
+  }
+  // The key keeps readers of the status from guessing the password. The id begins with a mark of
+  // that key, so that a new admin token does not look like a new password.
+  const digest = (text: string): string =>
+    createHmac("sha256", facts.cluster.observation.adminToken ?? "")
+      .update(`held password ${facts.user.metadata.uid} ${text}`)
+      .digest("hex")
+      .slice(0, DIGITS);
+  const id = `${digest("")}${digest(password)}`;
+  const hasChanged = heldID?.startsWith(digest("")) === true && heldID !== id;
+  return hasChanged || copied.knownID === passwordIdIn(facts)
+    ? SETTLED
+    : { ...copied, state: "Held", heldID: id };
+}
+
+/** A new generation counts as done by the primary once a revocation has been copied. */
+function generationOf(
+  { user, leader }: ReachedFacts,
+  before: CopiedPassword | null,
+): Pick<CopiedPassword, "generation" | "validFrom"> {
+  const present = {
+    generation: user.spec.authentication.generation,
+    validFrom: rfc3339(leader.stored.validFromMs),
+  };
+  const { generation, validFrom } = { ...present, ...before };
+  const isDone =
+    before?.state === "Following" &&
+    generation !== present.generation &&
+    validFrom < present.validFrom;
+  return isDone ? present : { generation, validFrom };
+}
+
+function passwordIdIn({ leader: { stored } }: ReachedFacts): string {
+  return `${stored.validFromMs / 1000} ${stored.login?.passwordId ?? ""}`;
+}
+
+/** Returns why the chosen password is not put in force, now or at the promotion. */
+export function whyPasswordIsHeld(facts: ReachedFacts): UserVerdict | null {
+  const { state, knownID } = copiedPasswordOf(facts) ?? SETTLED;
+  if (state === "Settled" || state === "Absent" || knownID === passwordIdIn(facts)) {
+    return null;
+  }
+  const { exists, login } = facts.leader.stored;
+  const other =
+    exists && login !== undefined ? ", or the primary's present password at any time" : "";
+  return {
+    reason: "PasswordOutdated",
+    message: `the password in the Secret ${facts.user.spec.authentication.passwordSecretName} is not put in force, because the primary may have revoked it: give that Secret a new password after the promotion${other}`,
+  };
+}

@@ -1,0 +1,49 @@
+import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
+import type { AdminTarget } from "../facts/admin-client.ts";
+import type { ManagedUser, UserRestriction } from "../facts/user-admin.ts";
+import type { UserVerdict } from "./judge-user.ts";
+import type { RaftUserStatus } from "./raft-user.ts";
+import type { UserSecret } from "./user-host.ts";
+import type { SecretSource } from "./user-secret.ts";
+
+export type UserStep =
+  | { readonly kind: "addFinalizer" }
+  /**
+   * Writes decisions that cannot be derived again later, such as when the credentials became valid,
+   * to the RaftUser's status before any step relies on them.
+   */
+  | { readonly kind: "record"; readonly fields: RaftUserStatus }
+  | { readonly kind: "putUser"; readonly target: AdminTarget; readonly user: ManagedUser }
+  | {
+      readonly kind: "restrict";
+      readonly target: AdminTarget;
+      readonly restriction: UserRestriction;
+      /** Why the whole user cannot be sent instead. */
+      readonly obstacle: UserVerdict;
+    }
+  /** Has the owner's rules applied to this tenant now. The reconcile goes on even if that fails. */
+  | { readonly kind: "applyRules" }
+  | { readonly kind: "writeSecret"; readonly secret: UserSecret }
+  | { readonly kind: "issue"; readonly source: SecretSource; readonly ca: CertificateFiles }
+  /**
+   * Deletes the user from its cluster, then the keys under `keyPrefix` if that is set, and then
+   * removes the RaftUser's finalizer.
+   */
+  | { readonly kind: "remove"; readonly target: AdminTarget; readonly keyPrefix: string | null }
+  /** Removes only the finalizer. `problem` says why the user may still exist in its cluster. */
+  | { readonly kind: "release"; readonly problem: string | null }
+  /**
+   * Writes the `Ready` condition to the RaftUser's status, which is the last step of a reconcile.
+   */
+  | {
+      readonly kind: "report";
+      readonly verdict: UserVerdict;
+      /** The part of the verdict's message that deserves a Warning event, although all works. */
+      readonly warning?: string;
+      readonly fields?: RaftUserStatus;
+    }
+  | { readonly kind: "nothing" };
+
+export function report(verdict: UserVerdict): UserStep {
+  return { kind: "report", verdict };
+}
