@@ -133,9 +133,9 @@ export class RulesReconciler implements Reconciler {
     };
     const due = steps.filter(({ tenant }) => only === null || tenant === only);
     await Promise.all(
-      [...Map.groupBy(due, ({ kind }) => kind).values()].flatMap((waiting) =>
-        Array.from({ length: CALLS_MAX }, () => workOn(waiting)),
-      ),
+      [...new Set(due.map(({ kind }) => kind))]
+        .map((kind) => due.filter((step) => step.kind === kind))
+        .flatMap((waiting) => Array.from({ length: CALLS_MAX }, () => workOn(waiting))),
     );
     return { failures: due.flatMap((step) => failed.get(step) ?? []), unknown };
   }
