@@ -58,13 +58,13 @@ export class RulesReconciler implements Reconciler {
     return this.#queue(key, null, signal);
   }
 
-  /** Applies the rules for one tenant now. Returns why the leader refuses its suspension, or null. */
+  /** Applies the rules for one tenant now. Returns why its suspension is refused, or null. */
   async applyTo(key: ClusterKey, tenant: ClusterKey, signal: AbortSignal): Promise<string | null> {
     const { outcome } = await this.#queue(key, keyText(tenant), signal);
     return outcome?.failures.find(({ kind }) => kind !== "cap")?.refusal ?? null;
   }
 
-  /** The passes of a cluster never overlap, or one with an older spec could end a new suspension. */
+  /** A cluster's passes never overlap, or one with an older spec could end a new suspension. */
   async #queue(key: ClusterKey, only: string | null, signal: AbortSignal): Promise<Pass> {
     const name = keyText(key);
     const run = (): Promise<Pass> => this.#run(key, only, signal);

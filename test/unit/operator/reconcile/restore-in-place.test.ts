@@ -416,7 +416,7 @@ describe("a restore in place", () => {
   it("keeps clients out until the suspensions are in force, however long that takes", async () => {
     const scene = await Scene.start();
     const cluster = scene.world.current();
-    const auth = { mode: "Off", tenants: [{ namespace: "a", name: "b", suspend: true }] } as const;
+    const auth = { tenants: [{ namespace: "a", name: "b", suspend: true }] } as const;
     scene.world.cluster = { ...cluster, spec: { ...cluster.spec, auth } };
     await scene.ask();
     await scene.confirm();
