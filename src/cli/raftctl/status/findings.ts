@@ -71,7 +71,9 @@ export function warningsOf(resource: RaftCluster | null): readonly string[] {
   return conditions
     .filter(
       ({ type, status, reason }) =>
-        (["ZonesBalanced", "StorageLimited", "SpecSupported"].includes(type) ||
+        (["ZonesBalanced", "StorageLimited", "SpecSupported", "TenantRulesApplied"].includes(
+          type,
+        ) ||
           reason === "AuthNotEnforced") &&
         status === "False",
     )
