@@ -135,6 +135,13 @@ const ACCESS = {
 
 /** `raft.v1.ManagedUsers` over gRPC. */
 export class UserAdminClient implements UserAdmin {
+  readonly #call: typeof call;
+
+  /** A simulation passes its own way to reach a member. */
+  constructor(send: typeof call = call) {
+    this.#call = send;
+  }
+
   /**
    * Returns each operator-managed user, with the shell command that changes that user.
    *
@@ -144,7 +151,7 @@ export class UserAdminClient implements UserAdmin {
     target: AdminTarget,
     options: AdminCallOptions,
   ): Promise<readonly Pick<ManagedUser, "name" | "keyPrefix" | "command">[]> {
-    const { users } = await call(target, MANAGED_USERS.ListUsers, {}, options);
+    const { users } = await this.#call(target, MANAGED_USERS.ListUsers, {}, options);
     return users.map(({ name, keyPrefix, command }) => ({
       name: name ?? "",
       keyPrefix: keyPrefix ?? "",
@@ -157,7 +164,7 @@ export class UserAdminClient implements UserAdmin {
     target: AdminTarget,
     options: AdminCallOptions,
   ): Promise<readonly ListedTenant[]> {
-    const { users, tenants, defaultLimits } = await call(
+    const { users, tenants, defaultLimits } = await this.#call(
       target,
       MANAGED_USERS.ListUsers,
       {},
@@ -191,7 +198,12 @@ export class UserAdminClient implements UserAdmin {
     { password = "", ...options }: ReadUserOptions,
   ): Promise<StoredUser> {
     const request = { name, password };
-    const { users, tenants, login } = await call(target, MANAGED_USERS.ListUsers, request, options);
+    const { users, tenants, login } = await this.#call(
+      target,
+      MANAGED_USERS.ListUsers,
+      request,
+      options,
+    );
     const user = users.find((one) => one.name === name);
     const tenant = tenants.find((one) => one.userName === name);
     return {
@@ -206,7 +218,7 @@ export class UserAdminClient implements UserAdmin {
   }
 
   async listRetained(target: AdminTarget, options: AdminCallOptions): Promise<readonly string[]> {
-    const { tenants } = await call(target, MANAGED_USERS.ListUsers, {}, options);
+    const { tenants } = await this.#call(target, MANAGED_USERS.ListUsers, {}, options);
     return tenants.flatMap(({ userName, keyPrefix }) =>
       (userName ?? "") === "" ? [keyPrefix ?? ""] : [],
     );
@@ -231,7 +243,7 @@ export class UserAdminClient implements UserAdmin {
       password: password ?? "",
       previousPasswordUntilSeconds: Math.floor(previousUntilMs / 1000),
     };
-    await call(target, MANAGED_USERS.PutUser, request, options);
+    await this.#call(target, MANAGED_USERS.PutUser, request, options);
   }
 
   async restrictUser(
@@ -240,7 +252,7 @@ export class UserAdminClient implements UserAdmin {
     options: AdminCallOptions,
   ): Promise<void> {
     const request = { ...same, narrowsRanges: ranges !== undefined, ranges: [...(ranges ?? [])] };
-    await call(target, MANAGED_USERS.RestrictUser, request, options);
+    await this.#call(target, MANAGED_USERS.RestrictUser, request, options);
   }
 
   async suspendTenant(
@@ -248,11 +260,11 @@ export class UserAdminClient implements UserAdmin {
     wish: Parameters<UserAdmin["suspendTenant"]>[1],
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, MANAGED_USERS.SuspendTenant, wish, options);
+    await this.#call(target, MANAGED_USERS.SuspendTenant, wish, options);
   }
 
   async deleteUser(target: AdminTarget, name: string, options: AdminCallOptions): Promise<void> {
-    await call(target, MANAGED_USERS.DeleteUser, { name }, options);
+    await this.#call(target, MANAGED_USERS.DeleteUser, { name }, options);
   }
 
   async deleteKeys(
@@ -260,7 +272,7 @@ export class UserAdminClient implements UserAdmin {
     keyPrefix: string,
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, MANAGED_USERS.DeleteTenantData, { keyPrefix }, options);
+    await this.#call(target, MANAGED_USERS.DeleteTenantData, { keyPrefix }, options);
   }
 }
 
