@@ -4,7 +4,7 @@ import { entriesOf } from "./entries.ts";
 import { landmarkOf } from "./forks.ts";
 import { LeaseCopies } from "./lease-copies.ts";
 import type { Run } from "./run.ts";
-import { storedBytesOf } from "./source-reads.ts";
+import { checkSameTenant, storedBytesOf } from "./source-reads.ts";
 import { alignUsers } from "./user-copies.ts";
 
 /** Writes the source's changes to a complete copy, which stays complete after each revision. */
@@ -22,12 +22,13 @@ export class ChangeCopier {
   /** Writes a batch that continues at the target's position, and awaits `between` after entries. */
   async copy(batch: ChangeBatch, between?: () => Promise<void>): Promise<void> {
     const { log, facts, observer } = this.#run;
-    let hasUsers = false;
+    let isFirst = true;
     for (const { changes, part, completes } of entriesOf(batch.changes, facts.requestBytesMax)) {
-      if (!hasUsers) {
+      if (isFirst) {
+        await checkSameTenant(this.#run);
         // Any of the changes may belong to the restore of a tenant, which must be closed first.
         await alignUsers(this.#run, batch);
-        hasUsers = true;
+        isFirst = false;
       }
       const through = facts.space === WHOLE_KEYSPACE ? (completes ?? 0) : 0;
       await log.write(

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isClosedFor } from "../model/closure.ts";
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { AUTH_MODES } from "../state-machine/kv/commands/auth-change.ts";
+import { succeeds } from "./after-promotion.ts";
 import { checkIdentity, describeGate } from "./fences.ts";
 import { fencePlanOf, hasSource, type MirrorPlan, mirrorPlanOf, withOutcome } from "./plans.ts";
 import type { Source, Target } from "./ports.ts";
@@ -43,10 +44,10 @@ export async function claimTarget(parts: ClaimParts): Promise<Claim> {
     const other = found === null ? "a restore or a discard" : `the mirror ${found.name}`;
     throw new MirrorProblem("TargetBusy", `${other} has closed the target`);
   }
+  if (found !== null && ofSource !== null && succeeds(source, found)) {
+    checkIdentity(found, ofSource);
+  }
   if (found !== null && isDeepStrictEqual(found.source, source.id)) {
-    if (ofSource !== null) {
-      checkIdentity(found, ofSource);
-    }
     const sourceIdentity = found.sourceIdentity ?? ofSource?.identity;
     const plan = { ...withoutInterrupted(found, guardId), ...described, sourceIdentity };
     return { plan, copiesUsers, position: null };

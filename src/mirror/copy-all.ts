@@ -10,7 +10,7 @@ import { LeaseCopies } from "./lease-copies.ts";
 import type { Spool } from "./ports.ts";
 import { MirrorProblem } from "./problems.ts";
 import type { Run } from "./run.ts";
-import { SourceReader, sourceRevision, storedBytesOf } from "./source-reads.ts";
+import { checkSameTenant, SourceReader, sourceRevision, storedBytesOf } from "./source-reads.ts";
 import { alignUsers } from "./user-copies.ts";
 
 /** After this many rounds with the backlog, the rest is left to the source's history. */
@@ -38,6 +38,7 @@ export async function copyAll(
   {
     using spool = run.newSpool();
     const total = await spoolDifferences(run, { backlog, spool });
+    await checkSameTenant(run);
     await writeDifferences(run, { spool, total, later });
   }
   await later.copy();

@@ -2,6 +2,8 @@ import { COPIED_REVISION_MAX, type CopiedChange, type KeyspaceFacts } from "../m
 import { STORED_OVERHEAD_BYTES } from "../state-machine/kv/counting/stored-bytes.ts";
 import { bytesText } from "../utils/bytes-text.ts";
 import { bytesOf } from "./entries.ts";
+import { checkIdentity, describeGate } from "./fences.ts";
+import { mirrorPlanOf } from "./plans.ts";
 import { hasReason, MirrorProblem } from "./problems.ts";
 import type { Run } from "./run.ts";
 import { copiedRevision, stopAtFork } from "./forks.ts";
@@ -24,6 +26,18 @@ export async function sourceRevision(run: Run): Promise<number> {
   }
   observer.sourceRevision(revision);
   return revision;
+}
+
+/**
+ * Checks that everything that has been read so far is from the tenant that the mirror moves. Reads
+ * find a tenant by its name, which another team can get at any moment.
+ */
+export async function checkSameTenant({ source, facts }: Run): Promise<void> {
+  const plan = mirrorPlanOf(facts.gate);
+  const seen = plan?.sourceIdentity === undefined ? undefined : await describeGate(source.control);
+  if (plan !== null && seen !== undefined) {
+    checkIdentity(plan, seen);
+  }
 }
 
 /** Returns what the changes add to the target's size, counted as for a tenant's limit. */
