@@ -180,13 +180,29 @@ export class Guard implements Disposable {
       later?.kind === "promoted" &&
       (later.fence > sourceAttempt ||
         (clusterId !== source.clusterId && later.caughtUpAtMs > this.#promoted.caughtUpAtMs));
-    if (isLater) {
+    if (isLater && !this.#precedesFailover(lastMirrorPlanOf(gate))) {
       return "superseded";
     }
     // Both a restored tenant and a new one with the same name have fewer attempts.
     const isInDoubt =
       space !== WHOLE_KEYSPACE && identity === "unknown" && gate.attempt < sourceAttempt;
     return isInDoubt && closure.fence?.mark !== this.#plan.mark ? "unknownTenant" : null;
+  }
+
+  /**
+   * A failover does not see its source, which another mirror may have filled since this one began.
+   * The clocks decide that, except for a mirror from this one's target, which is always later.
+   */
+  #precedesFailover(other: MirrorPlan | null): boolean {
+    const { failedOverAtMs } = this.#promoted;
+    const { target } = this.#plan;
+    if (other?.stage.kind !== "promoted" || failedOverAtMs === undefined || target === undefined) {
+      return false;
+    }
+    const openedAtMs = other.stage.failedOverAtMs ?? other.stage.caughtUpAtMs;
+    const isReverse =
+      other.source.clusterId === target.clusterId && other.source.space === target.space;
+    return !isReverse && openedAtMs < failedOverAtMs;
   }
 }
 

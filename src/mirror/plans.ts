@@ -45,6 +45,8 @@ export interface Promoted {
   readonly hidesHistory: boolean;
   /** The time from raising the fence until the target was asked to open. */
   readonly fencedMs: number;
+  /** The time of a failover by the clock of `promote`. Releases before 0.7.0 do not record it. */
+  readonly failedOverAtMs?: number;
   /** True if the source had been set back before a failover. */
   readonly isForked?: boolean;
   /** After a failover, this tells whether a source that returns has been set back meanwhile. */

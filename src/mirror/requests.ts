@@ -9,6 +9,7 @@ import {
   textOf,
   withOutcome,
 } from "./plans.ts";
+import type { MirrorClock } from "./ports.ts";
 import { KeyspaceWriter, type KeyspaceWriterDependencies } from "./keyspace-writer.ts";
 
 const PAUSE_MAX_MS = 10_000;
@@ -110,12 +111,12 @@ export function stateWithoutSource({ facts, plan }: FoundMirror): Promoted | nul
 export async function promoteWithoutSource(
   { facts, plan }: FoundMirror,
   stage: Promoted,
-  dependencies: KeyspaceWriterDependencies,
+  dependencies: KeyspaceWriterDependencies & { readonly clock: MirrorClock },
 ): Promise<void> {
   await new KeyspaceWriter(facts, dependencies).open({
     revision: revisionAfterLoss(stage.position),
     hidesHistory: true,
-    plan: textOf({ ...plan, stage }),
+    plan: textOf({ ...plan, stage: { ...stage, failedOverAtMs: dependencies.clock.now() } }),
   });
 }
 

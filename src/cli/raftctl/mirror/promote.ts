@@ -315,7 +315,7 @@ class PromoteCommand {
       await unlessOvertaken(
         tries % 3 === 1
           ? pauseMirror(latest, this.#writing)
-          : promoteWithoutSource(latest, stage, this.#writing),
+          : promoteWithoutSource(latest, stage, { ...this.#writing, clock: WALL_CLOCK }),
       );
     }
   }

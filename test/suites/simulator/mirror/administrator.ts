@@ -34,7 +34,7 @@ export type CommandKind = "current" | "released" | "dead";
 export class Administrator {
   readonly #world: World;
   readonly #route: Route;
-  readonly #link: KeyspaceWriterDependencies;
+  readonly #link: KeyspaceWriterDependencies & { readonly clock: SimProcess };
   #requests = 0;
 
   constructor(world: World, route: Route) {
