@@ -27,6 +27,8 @@ export const SLOW: readonly string[] = [
   "test/simulation/replacement/replacement.test.ts",
   "test/simulation/replay.test.ts",
   "test/simulation/restore-in-place.test.ts",
+  "test/simulation/tenants/scenes.test.ts",
+  "test/simulation/tenants/seeds.test.ts",
   "test/unit/api/kv/costly-txns.test.ts",
   "test/unit/api/kv/large-deletions.test.ts",
   "test/unit/api/kv/range-stream.test.ts",

@@ -2,13 +2,19 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { type Seeds, seedsFromCommit } from "./commit-seeds.ts";
-import { isProfile, type Profile, PROFILES } from "./profiles.ts";
+import {
+  ALL_PROFILES,
+  isOwnProfile,
+  isProfile,
+  type OwnProfile,
+  type Profile,
+} from "./profiles.ts";
 import { DEFAULT_STEPS, type RunDescription } from "./run.ts";
 
 /** What the command line asks for. */
 export interface SimArguments {
   /** Returns the seeds of a profile, or for null the seeds that draw their own profile. */
-  readonly seedsOf: (profile: Profile | "mirror" | null) => Seeds;
+  readonly seedsOf: (profile: Profile | OwnProfile | null) => Seeds;
   readonly steps: number;
   /** Of a single seed, as a shrunk failure needs it. */
   readonly skippedFaults: readonly number[];
@@ -26,12 +32,14 @@ export interface SimArguments {
   readonly traceTla: string | null;
   /** Null: as each seed draws it. */
   readonly profile: Profile | null;
-  /** Whether to run all profiles in turn, and then the simulation of mirrors. */
+  /** This takes the place of `profile` for a simulation of its own. */
+  readonly ownProfile: OwnProfile | null;
+  /** Whether to run all profiles in turn. */
   readonly isEveryProfile: boolean;
   readonly isVerbose: boolean;
 }
 
-export const USAGE: string = `npm run sim -- --seeds A..B [--steps N] [--jobs N] [--resume FILE] [--failures FOLDER] [--failures-max N] [--no-shrink] [--profile ${PROFILES.join("|")}] [--verbose]
+export const USAGE: string = `npm run sim -- --seeds A..B [--steps N] [--jobs N] [--resume FILE] [--failures FOLDER] [--failures-max N] [--no-shrink] [--profile ${ALL_PROFILES.join("|")}] [--verbose]
 npm run sim -- --every-profile (--seeds A..B | --seeds-from COMMIT --count N) [--jobs N]
 npm run sim -- --seeds A [--steps N] [--profile NAME] [--skip-faults 1,2,5..9] [--skip-clients 2] [--trace FILE] [--html FILE] [--trace-tla FILE]`;
 
@@ -73,7 +81,11 @@ export function parseArguments(args: readonly string[]): SimArguments {
     trace: values.trace ?? null,
     html: values.html ?? null,
     traceTla: values["trace-tla"] ?? null,
-    profile: values.profile === undefined ? null : parseProfile(values.profile),
+    profile:
+      values.profile === undefined || isOwnProfile(values.profile)
+        ? null
+        : parseProfile(values.profile),
+    ownProfile: isOwnProfile(values.profile) ? values.profile : null,
     isEveryProfile: values["every-profile"],
     isVerbose: values.verbose,
   };
@@ -82,7 +94,12 @@ export function parseArguments(args: readonly string[]): SimArguments {
   if (isForOne !== null && first !== last) {
     throw new RangeError("--trace, --html and --trace-tla describe one run: give one seed");
   }
-  if (parsed.isEveryProfile && (isForOne ?? parsed.profile ?? parsed.resume) !== null) {
+  if (parsed.ownProfile !== null && (isForOne ?? parsed.resume) !== null) {
+    throw new RangeError(
+      `--profile ${parsed.ownProfile} cannot be combined with --resume, --trace, --html or --trace-tla: use --verbose to print its steps`,
+    );
+  }
+  if (parsed.isEveryProfile && (isForOne ?? values.profile ?? parsed.resume) !== null) {
     throw new RangeError(
       "--every-profile cannot be combined with --profile, --resume, --trace, --html or --trace-tla",
     );
@@ -158,7 +175,7 @@ export function formatList(numbers: readonly number[]): string {
 
 function parseProfile(text: string): Profile {
   if (!isProfile(text)) {
-    throw new RangeError(`--profile must be one of ${PROFILES.join(", ")}, found ${text}`);
+    throw new RangeError(`--profile must be one of ${ALL_PROFILES.join(", ")}, found ${text}`);
   }
   return text;
 }

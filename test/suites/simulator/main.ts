@@ -4,8 +4,8 @@ import { commandOf, describeSeed, parseArguments, type SimArguments, USAGE } fro
 import { clientCount } from "./clients.ts";
 import type { Seeds } from "./commit-seeds.ts";
 import { findAccepted } from "./invalid-histories.ts";
-import { simulateMirrorSeed } from "./mirror/seed.ts";
-import { PROFILES } from "./profiles.ts";
+import { OWN_SIMULATIONS } from "./own-simulations.ts";
+import { OWN_PROFILES, type OwnProfile, PROFILES } from "./profiles.ts";
 import { Progress } from "./progress.ts";
 import { ReportWriter } from "./report/report-writer.ts";
 import { shrink } from "./report/shrink.ts";
@@ -184,20 +184,26 @@ async function runEveryProfile(
     say(`profile ${profile}: npm run sim -- --profile ${profile} --seeds ${first}..${last}`);
     results.push(await new SeedRange({ ...args, profile }).run(workers));
   }
-  results.push(await runMirrors(args.seedsOf("mirror")));
+  for (const profile of OWN_PROFILES) {
+    results.push(await runOwnSimulation(profile, args));
+  }
   return results.every(Boolean);
 }
 
-async function runMirrors({ first, last }: Seeds): Promise<boolean> {
-  say(`profile mirror: seeds ${first}..${last}`);
+async function runOwnSimulation(profile: OwnProfile, args: SimArguments): Promise<boolean> {
+  const { first, last } = args.seedsOf(profile);
+  say(`profile ${profile}: seeds ${first}..${last}`);
   const startMs = performance.now();
   let failed = 0;
   for (let seed = first; seed <= last; seed += 1) {
-    const { violation } = await simulateMirrorSeed(seed);
+    const { violation, trace } = await OWN_SIMULATIONS[profile](seed);
+    if (args.isVerbose && first === last) {
+      say(trace.join("\n"));
+    }
     if (violation !== null) {
       failed += 1;
       say(`seed ${seed}: ${violation.check}: ${violation.sentence}`);
-      say(`  again: MIRROR_SEEDS=${seed} npx vitest run test/simulation/mirror/seeds`);
+      say(`  again: npm run sim -- --profile ${profile} --seeds ${seed} --verbose`);
     }
   }
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
@@ -214,6 +220,9 @@ async function main(): Promise<number> {
     return 1;
   }
   const args = parseArguments(process.argv.slice(2));
+  if (args.ownProfile !== null) {
+    return (await runOwnSimulation(args.ownProfile, args)) ? 0 : 1;
+  }
   const { trace, html, traceTla } = args;
   if ((trace ?? html ?? traceTla) !== null) {
     const seeds = args.seedsOf(args.profile);

@@ -417,3 +417,14 @@ function healthy(
 function onlyFaults(weights: Partial<Record<FaultKind, number>>): SimOptions["faultWeights"] {
   return { ...NO_FAULTS, ...weights };
 }
+
+/** These profiles are simulations of their own, with real state machines but without Raft. */
+export const OWN_PROFILES = ["mirror", "tenants"] as const;
+
+export type OwnProfile = (typeof OWN_PROFILES)[number];
+
+export const ALL_PROFILES: readonly (Profile | OwnProfile)[] = [...PROFILES, ...OWN_PROFILES];
+
+export function isOwnProfile(text: string | undefined): text is OwnProfile {
+  return OWN_PROFILES.some((profile) => profile === text);
+}

@@ -31,11 +31,12 @@ export class SimCluster {
   readonly #past: PastState[] = [];
   #queue: Promise<unknown> = Promise.resolve();
 
-  constructor(world: World, { id, isEtcd }: Pick<SimCluster, "id" | "isEtcd">) {
+  /** With `before`, the cluster begins with the rows of that driver's store. */
+  constructor(world: World, { id, isEtcd }: Pick<SimCluster, "id" | "isEtcd">, before?: KvDriver) {
     const storesOnce = world.random.chance(70);
     this.id = id;
     this.isEtcd = isEtcd;
-    this.kv = new KvDriver({ mayStoreOnce: () => storesOnce });
+    this.kv = new KvDriver({ mayStoreOnce: () => storesOnce }, before && { before });
     this.#world = world;
     this.#changed();
   }

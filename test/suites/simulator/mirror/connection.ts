@@ -26,7 +26,7 @@ import { REQUEST_BYTES_MAX, type SimKeyspace } from "./keyspace.ts";
 import { newsFrom } from "./watch-news.ts";
 import { freesSpace } from "../../../../src/state-machine/kv/commands/space-use.ts";
 
-const CALL_KINDS = { closeSpace: "change", copyToSpace: "copy", openSpace: "open" } as const;
+export const CALL_KINDS = { closeSpace: "change", copyToSpace: "copy", openSpace: "open" } as const;
 
 export class Connection implements Source, Target {
   readonly id: SourceId;
@@ -59,7 +59,7 @@ export class Connection implements Source, Target {
   }
 
   async describe(): Promise<KeyspaceFacts> {
-    return await this.#call(this.#link.side === "Source" ? "inspect" : "read", () =>
+    return await this.call(this.#link.side === "Source" ? "inspect" : "read", () =>
       this.#keyspace.facts(),
     );
   }
@@ -73,7 +73,7 @@ export class Connection implements Source, Target {
     const { cluster } = this.#keyspace;
     const { length } = encodeKvCommand(command);
     world.expect(length <= REQUEST_BYTES_MAX, "entries-valid", `an entry has ${length} bytes`);
-    return await this.#call(CALL_KINDS[command.type], async () => {
+    return await this.call(CALL_KINDS[command.type], async () => {
       world.note(`${name} at cluster ${cluster.id}: ${describeEntry(command)}`);
       if (this.#keyspace.isFull && !freesSpace(encodeKvCommand(command))) {
         throw new MirrorProblem("TargetTooSmall", "database space exceeded");
@@ -89,7 +89,7 @@ export class Connection implements Source, Target {
   }
 
   async revision(): Promise<number> {
-    return await this.#read(() => this.#keyspace.cluster.revision);
+    return await this.read(() => this.#keyspace.cluster.revision);
   }
 
   async *pages(
@@ -97,7 +97,7 @@ export class Connection implements Source, Target {
     last: Uint8Array = new Uint8Array(0),
   ): AsyncGenerator<readonly CopiedChange[], void, void> {
     for (let after: Uint8Array | undefined = last; after !== undefined; ) {
-      const all = await this.#read(() => this.#keyspace.records(revision));
+      const all = await this.read(() => this.#keyspace.records(revision));
       const start: Uint8Array = after;
       const rest = all.filter(({ key }) => compareBytes(key, start) > 0);
       const keys = 5 + this.#process.world.random.below(all.length);
@@ -108,24 +108,24 @@ export class Connection implements Source, Target {
   }
 
   async record(key: Uint8Array, revision: number): Promise<CopiedChange | null> {
-    const all = await this.#read(() => this.#keyspace.records(revision));
+    const all = await this.read(() => this.#keyspace.records(revision));
     return all.find((one) => compareBytes(one.key, key) === 0) ?? null;
   }
 
   async count(revision: number): Promise<number> {
-    return await this.#read(() => this.#keyspace.records(revision).length);
+    return await this.read(() => this.#keyspace.records(revision).length);
   }
 
   async leaseIds(): Promise<readonly Int64[]> {
-    return await this.#read(() => this.#keyspace.leases().map(({ id }) => id));
+    return await this.read(() => this.#keyspace.leases().map(({ id }) => id));
   }
 
   async leases(ids: readonly Int64[]): Promise<readonly CopiedLease[]> {
-    return await this.#read(() => this.#keyspace.leases().filter(({ id }) => ids.includes(id)));
+    return await this.read(() => this.#keyspace.leases().filter(({ id }) => ids.includes(id)));
   }
 
   async users(): Promise<readonly KeyValue[]> {
-    return await this.#read(() => this.#keyspace.users());
+    return await this.read(() => this.#keyspace.users());
   }
 
   watch(firstRevision: number): SourceWatch {
@@ -133,7 +133,7 @@ export class Connection implements Source, Target {
     return {
       open: () => Promise.resolve(),
       next: async () => {
-        const news = await this.#read(() => newsFrom(this.#process.world, this.#keyspace, from));
+        const news = await this.read(() => newsFrom(this.#process.world, this.#keyspace, from));
         from = news.kind === "changes" ? news.through + 1 : from;
         return news;
       },
@@ -149,10 +149,10 @@ export class Connection implements Source, Target {
   #etcd(): EtcdPort {
     return {
       isBehindProxy: false,
-      corruptMembers: () => this.#read(() => [...this.#keyspace.cluster.alarms]),
-      requiresLogin: () => this.#read(() => false),
-      exportedRevision: () => this.#read(() => null),
-      leaseTimes: () => this.#read(() => ({ grantedMs: 0, leftMs: -1000 })),
+      corruptMembers: () => this.read(() => [...this.#keyspace.cluster.alarms]),
+      requiresLogin: () => this.read(() => false),
+      exportedRevision: () => this.read(() => null),
+      leaseTimes: () => this.read(() => ({ grantedMs: 0, leftMs: -1000 })),
     };
   }
 
@@ -160,15 +160,15 @@ export class Connection implements Source, Target {
     const { cluster } = this.#keyspace;
     const list = () => [...cluster.alarms].map((memberId) => ({ memberId, type: "CORRUPT" }));
     return {
-      list: () => this.#call("alarms", list),
-      raise: (id) => this.#call("change", () => cluster.changeAlarm("add", id)),
-      disarm: (id) => this.#call("change", () => cluster.changeAlarm("delete", id)),
-      refusesWrites: () => this.#call("inspect", () => cluster.alarms.size > 0),
+      list: () => this.call("alarms", list),
+      raise: (id) => this.call("change", () => cluster.changeAlarm("add", id)),
+      disarm: (id) => this.call("change", () => cluster.changeAlarm("delete", id)),
+      refusesWrites: () => this.call("inspect", () => cluster.alarms.size > 0),
     };
   }
 
-  async #read<Result>(read: () => Result): Promise<Result> {
-    return await this.#call("read", () => {
+  protected async read<Result>(read: () => Result): Promise<Result> {
+    return await this.call("read", () => {
       if (this.#link.side === "Source" && this.#keyspace.gate.state === "target") {
         throw new MirrorProblem("SourceClosed", `${this.text} is closed`);
       }
@@ -176,7 +176,10 @@ export class Connection implements Source, Target {
     });
   }
 
-  async #call<Result>(kind: Call["kind"], work: () => Result | Promise<Result>): Promise<Result> {
+  protected async call<Result>(
+    kind: Call["kind"],
+    work: () => Result | Promise<Result>,
+  ): Promise<Result> {
     return await this.#process.call({ ...this.#link, kind }, work);
   }
 }

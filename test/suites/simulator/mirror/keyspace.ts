@@ -45,18 +45,18 @@ export class SimKeyspace {
 
   static async create(world: World, kind: KeyspaceKind, id: number): Promise<SimKeyspace> {
     const isEtcd = kind === "etcd" || kind === "prefix";
-    const keyspace = new SimKeyspace(kind, new SimCluster(world, { id, isEtcd }));
+    const tenant = kind === "tenant" ? { prefix: `tenant${id}/`, secret: id * 2 ** 40 } : null;
+    const keyspace = new SimKeyspace(kind, new SimCluster(world, { id, isEtcd }), tenant);
     if (keyspace.tenant !== null) {
       await keyspace.cluster.write(declareTenant(keyspace.name, keyspace.tenant.secret));
     }
     return keyspace;
   }
 
-  private constructor(kind: KeyspaceKind, cluster: SimCluster) {
-    const { id } = cluster;
+  constructor(kind: KeyspaceKind, cluster: SimCluster, tenant: SimKeyspace["tenant"]) {
     this.kind = kind;
     this.cluster = cluster;
-    this.tenant = kind === "tenant" ? { prefix: `tenant${id}/`, secret: id * 2 ** 40 } : null;
+    this.tenant = tenant;
     this.name = this.tenant?.prefix ?? WHOLE_KEYSPACE;
     this.prefix = kind === "prefix" ? CLIENT_PREFIX : "";
     this.next = new NextEntries(cluster.kv, this.name);
@@ -111,9 +111,15 @@ export class SimKeyspace {
     if (result.kind === "rejected") {
       throw new MirrorProblem("SourceCompacted", result.message);
     }
-    return result.kvs.map((kv) =>
-      this.changeOf(kv.modRevision, kv.key, { ...kv, lease: leaseOf(kv) }),
-    );
+    return result.kvs.map((kv) => {
+      const { key, modRevision, createRevision, version, value } = kv;
+      return this.changeOf(modRevision, key, {
+        createRevision,
+        version,
+        value,
+        lease: leaseOf(kv),
+      });
+    });
   }
 
   leases(): readonly CopiedLease[] {

@@ -89,7 +89,7 @@ export class Pods {
   }
 }
 
-function newSpool(): Spool {
+export function newSpool(): Spool {
   const all: CopiedChange[] = [];
   return {
     add: async (changes) => void all.push(...changes),

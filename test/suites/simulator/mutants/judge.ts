@@ -1,7 +1,7 @@
 import { writeSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { simulateMirrorSeed } from "../mirror/seed.ts";
-import { isProfile } from "../profiles.ts";
+import { OWN_SIMULATIONS } from "../own-simulations.ts";
+import { isOwnProfile, isProfile } from "../profiles.ts";
 import { simulate } from "../run.ts";
 import { smoke } from "./smoke.ts";
 import type { JudgeReport } from "./verdict.ts";
@@ -34,10 +34,9 @@ async function judge(args: readonly string[]): Promise<JudgeReport> {
   const seeds = new Set([...values.hint.map(Number), ...inOrder]);
   for (const seed of seeds) {
     print(`seed ${seed}`);
-    const { violation } =
-      values.profile === "mirror"
-        ? await simulateMirrorSeed(seed)
-        : await simulate({ seed, steps, ...profile });
+    const { violation } = isOwnProfile(values.profile)
+      ? await OWN_SIMULATIONS[values.profile](seed)
+      : await simulate({ seed, steps, ...profile });
     if (violation !== null) {
       return { kind: "violated", check: violation.check, sentence: violation.sentence, seed };
     }

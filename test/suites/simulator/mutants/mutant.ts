@@ -1,12 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { type Profile, PROFILES } from "../profiles.ts";
+import { ALL_PROFILES, type OwnProfile, type Profile } from "../profiles.ts";
 
-/** A profile of the simulated cluster, or "mirror" for the simulation of mirrors. */
-export type MutantProfile = Profile | "mirror";
-
-const MUTANT_PROFILES: readonly MutantProfile[] = [...PROFILES, "mirror"];
+export type MutantProfile = Profile | OwnProfile;
 
 /**
  * Who must notice the breakage: the simulator's checks, or a suite of vitest for what the simulator
@@ -52,6 +49,7 @@ const MUTANT_FILES: readonly string[] = [
   "mutants.yaml",
   "damage.yaml",
   "mirror.yaml",
+  "tenants.yaml",
   "syncs.yaml",
   "definition.yaml",
   "archive.yaml",
@@ -100,9 +98,9 @@ function checkMutant(value: unknown, at: number): Mutant {
     throw new MutantError(`mutant ${name}: suites must be named where killedBy is not sim`);
   }
   const given = fieldOf(value, "profile") ?? null;
-  const profile = MUTANT_PROFILES.find((known) => known === given) ?? null;
+  const profile = ALL_PROFILES.find((known) => known === given) ?? null;
   if (profile !== given) {
-    throw new MutantError(`mutant ${name}: profile must be one of ${MUTANT_PROFILES.join(", ")}`);
+    throw new MutantError(`mutant ${name}: profile must be one of ${ALL_PROFILES.join(", ")}`);
   }
   const edits = fieldOf(value, "edits");
   if (!Array.isArray(edits) || edits.length === 0) {

@@ -1,0 +1,93 @@
+/** Compares what clients can do with the model. Each function yields the violated checks. */
+import { MANAGED_USERS } from "../../../../src/gen/methods.ts";
+import type { MirrorViolation } from "../mirror/world.ts";
+import { ASKED_WATCHES } from "./model.ts";
+import type { Move } from "./move.ts";
+import type { Place } from "./place.ts";
+
+type Violations = Generator<MirrorViolation, void, void>;
+
+/** These checks hold after every log entry. */
+export function* atAllTimes(place: Place): Violations {
+  const { name, model } = place;
+  if (!place.hasUser || !place.isOpen) {
+    return;
+  }
+  if (model.closedFor.length > 0) {
+    yield {
+      check: "stays-closed",
+      sentence: `${name} is open despite: ${model.closedFor.join(", ")}`,
+    };
+  }
+  if (place.content !== model.tenant?.content) {
+    yield {
+      check: "own-keys",
+      sentence: `${name} reads ${place.content} instead of ${model.tenant?.content}`,
+    };
+  }
+}
+
+/** These checks hold once the operator has settled. */
+export async function ofTenant(place: Place): Promise<readonly MirrorViolation[]> {
+  const { tenants } = await place.site.member.call(MANAGED_USERS.ListUsers, {});
+  const listed = tenants.find(({ keyPrefix }) => keyPrefix === place.prefix)?.closedReasons ?? [];
+  return [...credentials(place), ...(place.hasUser ? access(place, listed) : [])];
+}
+
+function* access(place: Place, listed: readonly string[]): Violations {
+  const { name, model, site } = place;
+  const expected = [...model.tenant!.reasons, ...(model.isSuspended ? ["suspended"] : [])];
+  const named = listed.map((reason) => reason.replace(/copying|incomplete/, "copy"));
+  if (model.isSuspended && place.isOpen) {
+    yield { check: "owner-rules", sentence: `${name} is open despite its suspension` };
+  }
+  if (expected.length === 0 && !place.isOpen) {
+    yield { check: "opens-again", sentence: `${name} is closed without a reason` };
+  }
+  if (named.toSorted().join() !== expected.toSorted().join()) {
+    yield {
+      check: "reasons-named",
+      sentence: `${name} is listed as [${named.join()}] instead of [${expected.join()}]`,
+    };
+  }
+  const { watches } = site.member.auth.limitsOf(name);
+  const allowed = model.cap ?? ASKED_WATCHES;
+  if (watches === 0 || watches > allowed || (place.isDeclared && watches < allowed)) {
+    yield {
+      check: "owner-rules",
+      sentence: `${name} may have ${watches} watches instead of ${allowed}`,
+    };
+  }
+}
+
+function* credentials(place: Place): Violations {
+  const { name, model, resources } = place;
+  if ([...model.revoked].some((password) => place.accepts(password))) {
+    yield { check: "right-credentials", sentence: `${name} accepts a revoked password` };
+  }
+  if (resources?.user.metadata.deletionTimestamp !== undefined) {
+    yield { check: "operator-settles", sentence: `the RaftUser ${name} is never released` };
+  } else if (place.isDeclared && !place.accepts(resources?.secret?.texts["password"] ?? "")) {
+    const why = resources?.user.status?.conditions?.[0]?.message;
+    yield { check: "right-credentials", sentence: `${name} has no Secret that works: ${why}` };
+  }
+}
+
+/** These checks hold once the mirror has settled. */
+export function* ofMove({ name, model, source, target, message }: Move): Violations {
+  const reasons = source.model.tenant?.reasons ?? new Set();
+  // A suspension is no substitute for a fence, because it can end at any time.
+  const isOldCopyOpen = model.hasOldCopy && !reasons.has("fenced") && !reasons.has("copy");
+  if (isOldCopyOpen && model.hasNewCopy && !model.isReversed) {
+    yield {
+      check: "one-writable",
+      sentence: `${source.name} has moved to ${target.name}, but is not fenced. ${name} says: ${message}`,
+    };
+  }
+  if (isOldCopyOpen && message.includes("can be deleted")) {
+    yield {
+      check: "honest-mirror",
+      sentence: `${source.name} is not fenced, but ${name} says: ${message}`,
+    };
+  }
+}
