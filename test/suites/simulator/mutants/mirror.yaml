@@ -205,9 +205,9 @@ mutants:
     edits:
       - file: src/mirror/change-copier.ts
         before: |-
-          if (!hasUsers) {
+          if (isFirst) {
         after: |-
-          if (hasUsers) {
+          if (!isFirst) {
   - name: backlog-is-dropped
     group: mirror
     rule: "the writes during a long copy reach the target"

@@ -1561,9 +1561,9 @@ mutants:
     edits:
       - file: src/state-machine/kv/auth/restored-access.ts
         before: |-
-          if (present.state !== "open" && !isBeingRestored(present)) {
+          const now = closureOf(present);
         after: |-
-          if (present.state === "target" && !isBeingRestored(present)) {
+          const now = withReason(closureOf(present), "fenced", false);
   - name: restore-skips-the-last-check-of-access
     group: operator
     rule: "the users and fences are read again once the old members have stopped"

@@ -1,6 +1,5 @@
 import { Metadata } from "@grpc/grpc-js";
 import { etcdClusterId } from "../../../../src/api/response-header.ts";
-import type { ServiceEnvironment } from "../../../../src/api/service-environment.ts";
 import { registration as spaces } from "../../../../src/api/services/keyspaces-service.ts";
 import { createManagedUsersService } from "../../../../src/api/services/managed-users-service.ts";
 import { callFailed } from "../../../../src/etcd-client/call-failure.ts";
@@ -63,7 +62,7 @@ export class Member {
     const control = { status: () => ({ spareBytes: null, earlierClusterIds }) };
     const environment = { ...access, control, requestBytesMax: REQUEST_BYTES_MAX };
     this.#services = [
-      spaces.create(environment as unknown as ServiceEnvironment),
+      spaces.create(environment as unknown as Parameters<typeof spaces.create>[0]),
       createManagedUsersService({
         access,
         passwords: {

@@ -40,25 +40,27 @@ export class TenantWorld extends World {
     { name, percent, mayPause }: { name: string; percent: number; mayPause: boolean },
     program: (checkpoint: Checkpoint) => Promise<void>,
   ): Promise<void> {
-    let stopped = Promise.withResolvers<void>();
+    let onStopped = (): void => undefined;
+    const untilStopped = (start: () => void): Promise<void> =>
+      new Promise((resolve) => {
+        onStopped = resolve;
+        start();
+      });
     const checkpoint = async (): Promise<void> => {
       if (!this.interrupts(name, percent)) {
         return;
       }
-      const resumed = Promise.withResolvers<void>();
-      if (mayPause && this.random.chance(30)) {
-        this.#held.push(async () => {
-          this.note(`  ${name} goes on`);
-          stopped = Promise.withResolvers();
-          resumed.resolve();
-          await stopped.promise;
-        });
-      }
-      stopped.resolve();
-      await resumed.promise;
+      await new Promise<void>((goOn) => {
+        if (mayPause && this.random.chance(30)) {
+          this.#held.push(async () => {
+            this.note(`  ${name} goes on`);
+            await untilStopped(goOn);
+          });
+        }
+        onStopped();
+      });
     };
-    this.spawn(program(checkpoint).then(() => stopped.resolve()));
-    await stopped.promise;
+    await untilStopped(() => this.spawn(program(checkpoint).then(() => onStopped())));
   }
 
   async resume(): Promise<void> {

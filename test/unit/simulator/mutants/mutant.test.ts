@@ -39,6 +39,7 @@ describe("the list of mutants", () => {
         "sessions",
         "damage",
         "mirror",
+        "tenants",
         "timers",
         "idempotency",
         "live-queries",
