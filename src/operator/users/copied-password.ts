@@ -37,6 +37,11 @@ function isUnsettled({ status }: RaftUser, observation: ClusterObservation): boo
   return status?.followsPrimary === true || (hasWaited && wasMirrorTarget(observation.cluster));
 }
 
+/** Returns true while the user in the cluster is the one that a mirror has brought. */
+export function isCopied(record: CopiedPassword | null): boolean {
+  return record?.state === "Following" || record?.state === "Held";
+}
+
 /** Returns the next value of `status.copiedPassword`, or null if the user needs none. */
 export function copiedPasswordOf(facts: ReachedFacts): CopiedPassword | null {
   const { user, cluster, leader } = facts;

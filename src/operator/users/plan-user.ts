@@ -39,7 +39,7 @@ import {
   secretNameOf,
   userNameOf,
 } from "./raft-user.ts";
-import { copiedPasswordOf, whyPasswordIsHeld } from "./copied-password.ts";
+import { copiedPasswordOf, isCopied, whyPasswordIsHeld } from "./copied-password.ts";
 import { planWithdrawal } from "./plan-withdrawal.ts";
 import { planWithholding } from "./standby-rights.ts";
 import { dueSuspension, withClosure } from "./tenant-closure.ts";
@@ -103,10 +103,15 @@ function planOwnStep(facts: UserFacts, context: UserPlanContext): UserStep {
     whyNotAllowed(facts) ??
     whyNoPassword(facts) ??
     whyCopyWaits(facts, context.nowMs);
-  if (obstacle !== null) {
-    return planWithdrawal(facts, obstacle, context.nowMs);
-  }
   const reached = reach(facts);
+  if (obstacle !== null) {
+    // A user that a mirror has copied can log in already, so a deletion has to remove it.
+    const isAdmitted = obstacle.reason === "NoPassword" && reached.kind === "reached";
+    const needsFinalizer = isAdmitted && isCopied(copiedPasswordOf(reached.facts));
+    return needsFinalizer && user.metadata.finalizers?.includes(FINALIZER) !== true
+      ? { kind: "addFinalizer" }
+      : planWithdrawal(facts, obstacle, context.nowMs);
+  }
   if (reached.kind === "blocked") {
     const { verdict } = reached;
     return isOnlyUnavailable(facts, verdict, context.nowMs) ? { kind: "nothing" } : report(verdict);
@@ -333,8 +338,10 @@ function planDeletion(facts: UserFacts, { isLastChance }: UserPlanContext): User
     return { kind: "nothing" };
   }
   // If the RaftUser has no `status.credentials`, the user was never created in the cluster, unless
-  // this is a copy.
-  const wasCreated = user.status?.credentials !== undefined || originalOf(user) !== null;
+  // the RaftUser or its user is a copy.
+  const { credentials, copiedPassword = null } = user.status ?? {};
+  const wasCreated =
+    credentials !== undefined || isCopied(copiedPassword) || originalOf(user) !== null;
   if (!wasCreated || cluster.kind === "missing") {
     return { kind: "release", problem: null };
   }
