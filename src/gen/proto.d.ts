@@ -18350,6 +18350,9 @@ export namespace raft {
             /** CloseSpaceRequest plan. */
             plan: string;
 
+            /** CloseSpaceRequest identity. */
+            identity: string;
+
             /**
              * Encodes the specified CloseSpaceRequest message. Does not implicitly {@link raft.v1.CloseSpaceRequest.verify|verify} messages.
              * @param message CloseSpaceRequest message or plain object to encode
@@ -18388,6 +18391,9 @@ export namespace raft {
 
                 /** CloseSpaceRequest plan */
                 plan?: (string|null);
+
+                /** CloseSpaceRequest identity */
+                identity?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -18614,6 +18620,9 @@ export namespace raft {
             /** OpenSpaceRequest plan. */
             plan: string;
 
+            /** OpenSpaceRequest identity. */
+            identity: string;
+
             /**
              * Encodes the specified OpenSpaceRequest message. Does not implicitly {@link raft.v1.OpenSpaceRequest.verify|verify} messages.
              * @param message OpenSpaceRequest message or plain object to encode
@@ -18655,6 +18664,9 @@ export namespace raft {
 
                 /** OpenSpaceRequest plan */
                 plan?: (string|null);
+
+                /** OpenSpaceRequest identity */
+                identity?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -45414,6 +45414,7 @@ export const raft = $root.raft = (() => {
              * @property {string|null} [state] CloseSpaceRequest state
              * @property {boolean|null} [copiesUsers] CloseSpaceRequest copiesUsers
              * @property {string|null} [plan] CloseSpaceRequest plan
+             * @property {string|null} [identity] CloseSpaceRequest identity
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -45486,6 +45487,14 @@ export const raft = $root.raft = (() => {
             CloseSpaceRequest.prototype.plan = "";
 
             /**
+             * CloseSpaceRequest identity.
+             * @member {string} identity
+             * @memberof raft.v1.CloseSpaceRequest
+             * @instance
+             */
+            CloseSpaceRequest.prototype.identity = "";
+
+            /**
              * Encodes the specified CloseSpaceRequest message. Does not implicitly {@link raft.v1.CloseSpaceRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.CloseSpaceRequest
@@ -45511,6 +45520,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.copiesUsers);
                 if (message.plan != null && $Object.hasOwnProperty.call(message, "plan") && message.plan !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.plan);
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity") && message.identity !== "")
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.identity);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -45598,6 +45609,15 @@ export const raft = $root.raft = (() => {
                                 message.plan = value;
                             else
                                 delete message.plan;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.identity = value;
+                            else
+                                delete message.identity;
                             continue;
                         }
                     }
@@ -46126,6 +46146,7 @@ export const raft = $root.raft = (() => {
              * @property {number|null} [revision] OpenSpaceRequest revision
              * @property {boolean|null} [hidesHistory] OpenSpaceRequest hidesHistory
              * @property {string|null} [plan] OpenSpaceRequest plan
+             * @property {string|null} [identity] OpenSpaceRequest identity
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -46206,6 +46227,14 @@ export const raft = $root.raft = (() => {
             OpenSpaceRequest.prototype.plan = "";
 
             /**
+             * OpenSpaceRequest identity.
+             * @member {string} identity
+             * @memberof raft.v1.OpenSpaceRequest
+             * @instance
+             */
+            OpenSpaceRequest.prototype.identity = "";
+
+            /**
              * Encodes the specified OpenSpaceRequest message. Does not implicitly {@link raft.v1.OpenSpaceRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.OpenSpaceRequest
@@ -46233,6 +46262,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.hidesHistory);
                 if (message.plan != null && $Object.hasOwnProperty.call(message, "plan") && message.plan !== "")
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.plan);
+                if (message.identity != null && $Object.hasOwnProperty.call(message, "identity") && message.identity !== "")
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.identity);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -46329,6 +46360,15 @@ export const raft = $root.raft = (() => {
                                 message.plan = value;
                             else
                                 delete message.plan;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.identity = value;
+                            else
+                                delete message.identity;
                             continue;
                         }
                     }

@@ -129,7 +129,8 @@ export class TenantGate {
   }
 
   async #send(command: KeyspaceCommand): Promise<number | null> {
-    return await applyToKeyspace({ call: this.#tenant.callAsOwner.bind(this.#tenant) }, command);
+    const call = this.#tenant.callAsOwner.bind(this.#tenant);
+    return await applyToKeyspace({ call }, { ...command, identity: this.found.identity });
   }
 
   async #apply(command: KeyspaceCommand): Promise<number> {

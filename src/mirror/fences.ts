@@ -219,7 +219,7 @@ class GateFence implements Fence {
       { ...withReason(closureOf(gate), "fenced", true), fence },
       { copiesUsers: space === WHOLE_KEYSPACE },
     );
-    const revision = await this.#port.apply(entry);
+    const revision = await this.#port.apply({ ...entry, identity: facts.identity });
     if (revision === null) {
       throw new Overtaken();
     }
@@ -252,7 +252,7 @@ class GateFence implements Fence {
       const { space, gate, progress } = facts;
       const lifted = withReason(closureOf(gate), "fenced", false);
       const [entry] = entriesFor({ space, ...gate, ...progress }, lifted);
-      await this.#port.apply(entry);
+      await this.#port.apply({ ...entry, identity: facts.identity });
     }
   }
 

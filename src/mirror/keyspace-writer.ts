@@ -39,14 +39,19 @@ export interface KeyspaceWriterDependencies {
 export class KeyspaceWriter {
   readonly #dependencies: KeyspaceWriterDependencies;
   readonly #keyspace: string;
+  readonly #identity: string | undefined;
   #stored: Pick<Gate, "state" | "plan">;
   #attempt: number;
   #step: number;
   #isTolerated: ((gate: Gate) => boolean) | null = null;
 
-  constructor({ space, gate, progress }: KeyspaceFacts, dependencies: KeyspaceWriterDependencies) {
+  constructor(
+    { space, identity, gate, progress }: KeyspaceFacts,
+    dependencies: KeyspaceWriterDependencies,
+  ) {
     this.#dependencies = dependencies;
     this.#keyspace = space;
+    this.#identity = identity;
     this.#stored = { state: gate.state, plan: gate.plan };
     this.#attempt = gate.attempt;
     this.#step = progress.step;
@@ -93,7 +98,11 @@ export class KeyspaceWriter {
     this.#attempt += 1;
     this.#stored = storedClosure(closure);
     if (second !== undefined) {
-      await this.#dependencies.port.apply({ ...second, attempt: this.#attempt });
+      await this.#dependencies.port.apply({
+        ...second,
+        attempt: this.#attempt,
+        identity: this.#identity,
+      });
       this.#attempt += 1;
     }
     return revision;
@@ -115,7 +124,7 @@ export class KeyspaceWriter {
     for (let tries = 1; ; tries += 1) {
       signal.throwIfAborted();
       try {
-        const revision = await port.apply(command);
+        const revision = await port.apply({ ...command, identity: this.#identity });
         if (revision !== null) {
           return revision;
         }

@@ -4,7 +4,7 @@ import type {
   CopiedChange,
   CopiedLease,
   Gate,
-  KeyspaceCommand,
+  KeyspaceRequest,
   KeyspaceFacts,
 } from "../model/keyspaces.ts";
 import type { Int64 } from "../utils/bytes.ts";
@@ -29,7 +29,7 @@ export interface KeyspacePort {
    * Returns the cluster's revision afterwards, or null if the attempt or step is outdated. If it
    * throws, the command may still take effect at any later time.
    */
-  apply(command: KeyspaceCommand): Promise<number | null>;
+  apply(command: KeyspaceRequest): Promise<number | null>;
 }
 
 export interface Target extends Store, KeyspacePort {

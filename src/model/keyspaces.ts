@@ -167,6 +167,9 @@ export interface OpenKeyspace extends KeyspaceEntry {
 
 export type KeyspaceCommand = CloseKeyspace | CopyToKeyspace | OpenKeyspace;
 
+/** A member closes or opens only the tenant with this identity, which is not written to the log. */
+export type KeyspaceRequest = KeyspaceCommand & { readonly identity?: string | undefined };
+
 /** What a member reports about a keyspace after a linearizable read. */
 export interface KeyspaceFacts {
   readonly space: string;

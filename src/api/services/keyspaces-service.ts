@@ -31,8 +31,16 @@ function createKeyspacesService(environment: ServiceEnvironment): RpcService {
   const propose = async (
     command: KeyspaceCommand,
     context: RpcContext,
+    identity = "",
   ): Promise<{ readonly revision: number }> => {
     const running = runningKv(environment);
+    if (identity !== "") {
+      await running.node.read({ deadlineMs: context.deadlineMs });
+      checkRoot(context, running.machine);
+      if ((identityOf(running.machine.auth.state, command.space) ?? identity) !== identity) {
+        throw new RpcError(RPC_CODE.ABORTED, OUTDATED_ENTRY.message);
+      }
+    }
     for (const lease of command.type === "copyToSpace" ? command.leases : []) {
       if (lease.ttl > 0) {
         checkLeaseGrant(lease, running);
@@ -56,9 +64,13 @@ function createKeyspacesService(environment: ServiceEnvironment): RpcService {
       unaryMethod(SPACES.Describe, async ({ tenant }, context) =>
         toDescription(await describe(tenant, context, environment)),
       ),
-      unaryMethod(SPACES.Close, (request, context) => propose(toClose(request), context)),
+      unaryMethod(SPACES.Close, (request, context) =>
+        propose(toClose(request), context, request.identity),
+      ),
       unaryMethod(SPACES.Copy, (request, context) => propose(toCopy(request), context)),
-      unaryMethod(SPACES.Open, (request, context) => propose(toOpen(request), context)),
+      unaryMethod(SPACES.Open, (request, context) =>
+        propose(toOpen(request), context, request.identity),
+      ),
     ],
   };
 }

@@ -6,7 +6,7 @@ import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { bytesOf } from "../entries.ts";
 import type { Target } from "../ports.ts";
 import type { KeyValue } from "../../model/key-value.ts";
-import type { CopiedChange, KeyspaceCommand, KeyspaceFacts } from "../../model/keyspaces.ts";
+import type { CopiedChange, KeyspaceRequest, KeyspaceFacts } from "../../model/keyspaces.ts";
 import { MIB } from "../../utils/byte-units.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import { prefixRange } from "../../etcd-client/kv-client.ts";
@@ -159,7 +159,7 @@ export class GrpcStore implements Target {
     return toKeyspaceFacts(await this.link.read("root", SPACES.Describe, { tenant }));
   }
 
-  async apply(command: KeyspaceCommand): Promise<number | null> {
+  async apply(command: KeyspaceRequest): Promise<number | null> {
     return await this.link.once(({ root }) => applyToKeyspace(root, command));
   }
 }
