@@ -1,8 +1,12 @@
 import { describe, expect, it } from "vitest";
+import { KeyspaceWriter } from "../../../src/mirror/keyspace-writer.ts";
+import { Overtaken } from "../../../src/mirror/problems.ts";
+import { runConnected } from "../../suites/simulator/tenants/commands.ts";
 import { Life } from "../../suites/simulator/tenants/life.ts";
 import { Move } from "../../suites/simulator/tenants/move.ts";
 import * as owner from "../../suites/simulator/tenants/owner-steps.ts";
 import type { Place } from "../../suites/simulator/tenants/place.ts";
+import { switchToStandby } from "../../suites/simulator/tenants/standby.ts";
 import * as team from "../../suites/simulator/tenants/team-steps.ts";
 import { TenantWorld } from "../../suites/simulator/tenants/world.ts";
 
@@ -79,5 +83,41 @@ describe("a mirror between tenants", () => {
       await oldest.failOver();
       await life.settle();
       expect([a.isOpen, b.isOpen, c.isOpen]).toEqual([false, true, false]);
+    }));
+});
+
+describe("a command that has described a tenant", () => {
+  it("neither closes nor opens the next tenant with that name", () =>
+    play((life, place) =>
+      runConnected(
+        life.world,
+        { name: "reopen", place, onEffect: () => undefined },
+        async (link) => {
+          const facts = await link.port.describe();
+          await giveAway(life, place);
+          const entry = {
+            state: "target",
+            copiesUsers: false,
+            revision: 0,
+            hidesHistory: false,
+            plan: "",
+          } as const;
+          await expect(new KeyspaceWriter(facts, link).close(entry)).rejects.toThrow(Overtaken);
+          await expect(new KeyspaceWriter(facts, link).open(entry)).rejects.toThrow(Overtaken);
+        },
+      ),
+    ));
+});
+
+describe("a promoted standby", () => {
+  it("deletes the copied user of a RaftUser that has never had its password there", () =>
+    play(async (life) => {
+      const place = life.places.find(({ resources }) => resources?.chosenPassword !== null)!;
+      place.resources!.chosenPassword = null;
+      await switchToStandby(life, place, async () => undefined);
+      expect(place.hasUser).toBe(true);
+      team.remove(life, place, "Retain");
+      await life.settle();
+      expect(place.hasUser).toBe(false);
     }));
 });

@@ -69,6 +69,7 @@ export async function restoreTenant(
   const { member } = place.site;
   await run(world, "tenant restore", async (checkpoint) => {
     let hasEnded = false;
+    const meant = model.tenant?.identity;
     const client: Partial<TenantClient> = {
       name,
       prefix,
@@ -79,6 +80,11 @@ export async function restoreTenant(
         }
         return await member.call(method, request, () => {
           world.note(`  tenant restore: ${method.name}`);
+          world.expect(
+            model.tenant?.identity === meant,
+            "own-keys",
+            `a restore has changed another team's ${name}`,
+          );
           if (method.path === SPACES.Open.path) {
             hasEnded = true;
             model.copyEnded(content);
