@@ -1,3 +1,4 @@
+import { WAIT_MAX_MS } from "../../support/patience.ts";
 import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
 import { clientServiceName, podName } from "../../../src/operator/crd/names.ts";
 import { conditionOf, isPodReady, isReady, type PodObject, waitFor } from "./kubernetes.ts";
@@ -25,7 +26,7 @@ export function raftCluster(
 export async function waitReady(
   context: ScenarioContext,
   cluster: ClusterRef,
-  timeoutMs = 120_000,
+  timeoutMs: number = WAIT_MAX_MS,
 ): Promise<RaftCluster> {
   let seen: RaftCluster | null = null;
   try {
@@ -103,7 +104,7 @@ export async function replacePod(context: ScenarioContext, cluster: ClusterRef):
   const before = await context.kubernetes.get<PodObject>("pod", where);
   check(before !== null, `no pod ${where.name} to delete`);
   await context.kubernetes.kubectl(["delete", "pod", where.name, "--namespace", where.namespace]);
-  await waitFor(`a new ${where.name} to be ready`, 120_000, async () => {
+  await waitFor(`a new ${where.name} to be ready`, WAIT_MAX_MS, async () => {
     const pod = await context.kubernetes.get<PodObject>("pod", where);
     return pod?.metadata.uid !== before.metadata.uid && isPodReady(pod) ? pod : null;
   });
