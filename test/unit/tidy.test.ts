@@ -16,7 +16,7 @@ import {
 const allowed: Readonly<Record<string, readonly string[]>> = {
   utils: [],
   gen: [],
-  model: [],
+  model: ["utils/json.ts"],
   fairness: ["utils"],
   raft: ["utils/assert.ts"],
   storage: ["raft", "model", "utils"],
@@ -109,7 +109,16 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     "model",
     "utils",
   ],
-  operator: ["fairness", "grpc", "gen", "tls", "utils"],
+  operator: [
+    "fairness",
+    "grpc",
+    "gen",
+    "tls",
+    "model/closure.ts",
+    "model/closure-texts.ts",
+    "model/user-ranges.ts",
+    "utils",
+  ],
   cli: [
     "snapshot-files",
     "process",
