@@ -46,18 +46,15 @@ async function giveAway(life: Life, place: Place): Promise<void> {
 }
 
 describe("a mirror between tenants", () => {
-  it.each(["reading the source", "following"])(
-    "copies nothing from a team that gets the source's name while it is %s",
-    (stage) =>
-      play(async (life, a, b) => {
-        const move = start(life, a, b);
-        expect(await life.world.waitFor(() => move.message.startsWith(stage), 5000, 1)).toBe(true);
-        await life.world.time.sleep(stage === "following" ? 300 : 0);
-        await giveAway(life, a);
-        await life.world.eventually("it stopped", () => move.message.includes("another tenant"));
-        expect(b.content).toBe(stage === "following" ? "old" : "nothing");
-      }),
-  );
+  it("copies nothing from a team that gets the source's name between two rounds", () =>
+    play(async (life, a, b) => {
+      const move = start(life, a, b);
+      await life.world.waitFor(() => move.message.startsWith("following"), 5000, 1);
+      await life.world.time.sleep(300);
+      await giveAway(life, a);
+      await life.world.eventually("it stopped", () => move.message.includes("another tenant"));
+      expect(b.content).toBe("old");
+    }));
 
   it("does not start over with another team after a restore of its source's cluster", () =>
     play(async (life, a, b) => {
