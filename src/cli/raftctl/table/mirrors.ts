@@ -72,7 +72,7 @@ export const MIRROR_COMMANDS: readonly CommandRow[] = forTask("Migrate and fail 
     name: "reopen",
     ...NO_ARGUMENT,
     options: ["discard", "tenant", "yes", ...CLIENT],
-    summary: "open a cluster or tenant that a mirror or a restore has left closed",
+    summary: "open a cluster or tenant that was left closed",
     details:
       "The mirror must be stopped first. If a tenant is closed for several reasons, each run ends the first one that tenant list shows.",
     examples: { "Let clients use the cluster demo again": "raftctl reopen --cluster demo" },
