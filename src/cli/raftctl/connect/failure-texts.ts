@@ -74,7 +74,7 @@ export function failureText(failure: EtcdFailure, advice: CredentialAdvice = OWN
       return `Snapshot at ${failure.endpoint}: ${failure.details}`;
     case "closedTenant":
       return (
-        (failure.error && closureIn(failure.error)) ??
+        (failure.error && closureIn(failure.error, failure.tenant)) ??
         `${failure.tenant} is closed by a mirror or by an unfinished restore: the cluster's owner must finish or cancel that first`
       );
     case "everyMember": {
@@ -119,10 +119,10 @@ function callText(call: FailedCall, advice: CredentialAdvice): string {
 }
 
 /** Returns null unless the member has said why a tenant is closed. */
-function closureIn({ metadata }: FailedCall["error"]): string | null {
+function closureIn({ metadata }: FailedCall["error"], name?: string): string | null {
   const [trailer = ""] = metadata.get(CLOSED_REASONS_TRAILER);
   const { reasons, prefix } = fromReasonsTrailer(String(trailer));
-  return reasons.length === 0 ? null : closureText(reasons, prefix);
+  return reasons.length === 0 ? null : closureText(reasons, name ?? prefix);
 }
 
 /** Says why a connection failed. The text does not include the address. */
