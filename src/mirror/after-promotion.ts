@@ -18,6 +18,7 @@ const FINDINGS: Readonly<Record<Exclude<GuardFinding, "fenced" | "unfenced">, st
   unknownTenant:
     "the source is not fenced, because it may be a new tenant with the same name: delete that tenant if it has the old copy",
 };
+const ENDED = "the target no longer serves the promoted copy, so this mirror can be deleted";
 const UNGUARDED =
   "the source is open, and is not fenced again because the target no longer serves the promoted copy: check which copy the clients use";
 
@@ -69,7 +70,7 @@ export class AfterPromotion {
           stage.mode === "sourceIsGone" && source.id.clusterId !== facts.clusterId;
         await this.#showBoth("the source's endpoints lead to another cluster");
       } else {
-        await this.#show(FINDINGS.superseded);
+        await this.#show(ENDED);
       }
     } catch (error) {
       if (hasReason(error, "SourceUnreachable") || hasReason(error, "SourceChanged")) {
@@ -91,7 +92,7 @@ export class AfterPromotion {
     using guard = new Guard({ source, target, clock }, plan, known);
     while (isDeepStrictEqual((await target.describe()).gate, facts.gate)) {
       if (!fences) {
-        await this.#show((await guard.isOldCopyOpen()) ? UNGUARDED : FINDINGS.superseded);
+        await this.#show((await guard.isOldCopyOpen()) ? UNGUARDED : ENDED);
         continue;
       }
       const finding = await guard.keepFence();

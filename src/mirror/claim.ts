@@ -90,6 +90,17 @@ export async function hasOwnKeys(target: Target): Promise<boolean> {
   return false;
 }
 
+/** @throws MirrorProblem if another tenant, perhaps another team's, has got the target's name. */
+export function checkSameTarget(then: KeyspaceFacts | null, now: KeyspaceFacts): void {
+  const isKnown = then?.identity !== undefined && now.identity !== undefined;
+  if (isKnown && then.clusterId === now.clusterId && then.identity !== now.identity) {
+    throw new MirrorProblem(
+      "TargetRefused",
+      "the target was deleted, and another tenant has its name now: delete this mirror, and create it again if that tenant is to get the copy",
+    );
+  }
+}
+
 function checkPair({ source, facts }: ClaimParts, ofSource: KeyspaceFacts | null): void {
   const { clusterId, space } = source.id;
   if (!facts.isSupported) {

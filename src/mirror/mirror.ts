@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { closureOf, isClosedFor } from "../model/closure.ts";
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { onAbort } from "../utils/on-abort.ts";
-import { type Claim, claimTarget, hasOwnKeys } from "./claim.ts";
+import { type Claim, checkSameTarget, claimTarget, hasOwnKeys } from "./claim.ts";
 import { fenceOf, MARKS_MAX } from "./fences.ts";
 import { type KnownPromotion, AfterPromotion, succeeds } from "./after-promotion.ts";
 import { keepUp, liftOldFences } from "./keep-up.ts";
@@ -73,6 +73,8 @@ export class Mirror {
   #foreignMark: number | null = null;
   /** The promotion that this process has guarded. Afterwards it never starts another copy. */
   #promoted: KnownPromotion | null = null;
+  /** The target as it was when this process last claimed it. */
+  #claimed: KeyspaceFacts | null = null;
   #failedCopy: {
     readonly facts: KeyspaceFacts;
     readonly atMs: number;
@@ -220,8 +222,10 @@ export class Mirror {
   async #work(target: Target, found: KeyspaceFacts, life: RunLife): Promise<void> {
     const { signal } = life;
     const { connectSource, clock } = this.#dependencies;
+    checkSameTarget(this.#claimed, found);
     const source = await connectSource(signal);
     const claim = await this.#claim(source, target, found, signal);
+    this.#claimed = found;
     const { plan, copiesUsers } = claim;
     const closing = { state: "target", copiesUsers, plan: textOf(plan) } as const;
     const writer = new KeyspaceWriter(found, { port: target, clock, signal });

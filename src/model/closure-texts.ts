@@ -22,7 +22,7 @@ export function explainClosure(
 ): readonly string[] {
   const reopen = `${invocation} reopen --tenant ${tenant}`;
   const remedies: Readonly<Record<ClosedReason, string>> = {
-    foreign: `run "${reopen}" if they belong to this team, or add --discard to delete them`,
+    foreign: `run "${reopen}" if they belong to this team or you have replaced them, or else add --discard to delete them`,
     fenced: `use the new copy, or stop the mirror and run "${reopen}"`,
     copying: `finish it with "${invocation} promote --tenant ${tenant}", or give it up with "${reopen} --discard"`,
     incomplete: `finish it with "${invocation} tenant restore ${tenant} FILE"`,

@@ -1,6 +1,6 @@
 import { compareBytes, fromByteString } from "../state-machine/bytes.ts";
 import type { AuthState } from "../state-machine/kv/auth/auth-state.ts";
-import { tenantLeaseId } from "../state-machine/kv/auth/tenants.ts";
+import { identityOf, tenantLeaseId } from "../state-machine/kv/auth/tenants.ts";
 import type { LeaseId } from "../state-machine/kv/commands/operations.ts";
 import { KV_RANGE_DEFAULTS } from "../state-machine/kv/commands/query.ts";
 import { leaseOf } from "../state-machine/kv/commands/record.ts";
@@ -51,6 +51,8 @@ export interface TenantKeys {
   readonly count: number;
   /** True if a mirror was copying into the tenant when the snapshot was taken. */
   readonly isMirrorTarget: boolean;
+  /** The tenant's identity, which only the backup of a whole cluster has. */
+  readonly identity?: string | undefined;
   /** The time to live of each of the tenant's leases in seconds, including leases without keys. */
   readonly leases: ReadonlyMap<LeaseId, number>;
   readonly keys: () => AsyncIterable<TenantKey>;
@@ -137,6 +139,7 @@ async function withKeys<T>(
     );
   }
   const isMirrorTarget = gate.state === "target" && !isBeingRestored(gate);
+  const identity = identityOf(auth, tenant?.prefix ?? WHOLE_KEYSPACE);
   const prefix = fromByteString(tenant?.prefix ?? "");
   const part: Snapshot = {
     ...snapshot,
@@ -172,7 +175,14 @@ async function withKeys<T>(
       for await (const page of range.heads(0)) {
         count += page.length;
       }
-      return await use({ prefix: tenant?.prefix ?? null, count, isMirrorTarget, leases, keys });
+      return await use({
+        prefix: tenant?.prefix ?? null,
+        count,
+        isMirrorTarget,
+        identity,
+        leases,
+        keys,
+      });
     } finally {
       range.close();
     }

@@ -155,6 +155,29 @@ it("creates, keeps, changes and removes the users of a manifest", async () => {
   await succeed(...up, "--yes", "-f", raftctl.manifest);
   await eventually(async () => {
     expect(JSON.stringify(await tenants())).toContain("suspended");
-    expect(await succeed("status")).toContain("x/typo");
+    expect((await raftctl.run("status")).stderr).toContain("x/typo");
   });
+});
+
+it("applies a cap although the tenant's password file has been lost", async () => {
+  const team = user(
+    "b, namespace: team",
+    "authentication: {type: Password, passwordSecretName: own}",
+  );
+  const raftctl = await RaftctlProcess.create(CLUSTER + team);
+  const secret = join(raftctl.root, "default/it/secrets/own");
+  const up = ["local", "up", "--detach", "--timeout=600", "-f", raftctl.manifest];
+  await mkdir(secret, { recursive: true });
+  await writeFile(join(secret, "password"), CHOSEN);
+  await raftctl.succeed(...up);
+  await rm(secret, { recursive: true });
+  await raftctl.specify(CLUSTER.replaceAll(/[12]Gi/g, "1Mi") + team);
+
+  expect((await raftctl.run(...up)).stderr).toContain("RaftUser team/b is not ready");
+
+  await eventually(async () =>
+    expect(JSON.parse(await raftctl.succeed("tenant", "list", "--json"))).toMatchObject({
+      tenants: [{ limits: { storageBytes: 2 ** 20 } }],
+    }),
+  );
 });

@@ -236,6 +236,8 @@ it("keeps the keys of a deleted tenant from the next tenant with its name", asyn
     stdout: "",
     stderr: expect.stringContaining("reopen --tenant tenants/default/blue/"),
   });
+  const unconfirmed = await raftctl.run("tenant", "restore", "default/blue", file);
+  expect(unconfirmed.stderr).toContain("another tenant with the name default/blue");
   await raftctl.succeed("tenant", "restore", "default/blue", own, "--yes");
   expect(await raftctl.succeed("tenant", "list")).toContain("closed (foreign)");
   await raftctl.succeed("reopen", "--tenant=default/blue", "--yes");

@@ -85,3 +85,13 @@ it.each([
   await stranger.put("secret", "2");
   expect((await next.shared.root.list()).join()).not.toContain("secret");
 });
+
+it("leaves a new tenant that has its target's name open and empty", async () => {
+  const { next, mirror } = await startMove();
+  await next.shared.users.delete("t");
+  await next.shared.users.deleteData(PREFIX);
+  const stranger = await next.shared.add({ name: "t" });
+
+  await mirror.shows({ message: expect.stringContaining("the target was deleted") });
+  expect(await stranger.list()).toEqual([]);
+});

@@ -96,8 +96,10 @@ async function problemsOf(
       "Certificate, the default, needs spec.auth and TLS for clients in the RaftCluster, such as tls: {client: {mode: Require}}: add them, or use the type Password",
     );
   }
+  // A file that was lost later must not block the manifest's caps, suspensions and revocations.
   if (
     passwordSecretName !== undefined &&
+    passwordSecretName !== before?.spec.authentication.passwordSecretName &&
     passwordIn(await readChosenPassword(folder, passwordSecretName)) === ""
   ) {
     refuse(

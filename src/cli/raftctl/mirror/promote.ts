@@ -285,7 +285,7 @@ class PromoteCommand {
       return this.#report(found, "refused", sourceIsThere(found));
     }
     if (shown === null) {
-      return this.#report(found, "refused", incompleteCopy(invocation));
+      return this.#report(found, "refused", incompleteCopy(found, invocation));
     }
     this.#warn(found);
     const gates = await this.#tenantGates(found);
@@ -309,7 +309,7 @@ class PromoteCommand {
         return this.#report(latest, "refused", sourceIsThere(latest));
       }
       if (stage === null) {
-        return this.#report(latest, "refused", incompleteCopy(invocation));
+        return this.#report(latest, "refused", incompleteCopy(latest, invocation));
       }
       signal.throwIfAborted();
       await unlessOvertaken(

@@ -52,8 +52,11 @@ export function warningsOf({ facts }: FoundMirror): readonly string[] {
 
 /** Returns the command that lifts a fence by hand. */
 export function undoCommand({ control, source }: MirrorPlan, invocation: string): string {
-  const tenant = source.space === WHOLE_KEYSPACE ? "" : ` --tenant ${quoteWord(source.space)}`;
-  return control === "alarm" ? "etcdctl alarm disarm" : `${invocation} reopen${tenant}`;
+  return control === "alarm" ? "etcdctl alarm disarm" : reopenCommand(source.space, invocation);
+}
+
+function reopenCommand(space: string, invocation: string): string {
+  return `${invocation} reopen${space === WHOLE_KEYSPACE ? "" : ` --tenant ${quoteWord(space)}`}`;
 }
 
 function fenceNotes(plan: MirrorPlan, invocation: string): readonly string[] {
@@ -75,8 +78,8 @@ export function sourceIsThere({ facts }: FoundMirror): string {
   return `the mirror still reaches the source (${phase}: ${detail}). Once it is Following, promote it without --source-is-gone, which loses nothing. To see what a failover would lose instead, add --accept-data-loss --dry-run`;
 }
 
-export function incompleteCopy(invocation: string): string {
-  return `the copy is incomplete, so the source never had this state. Restore a backup instead, or open the copy as it is with "${invocation} reopen"`;
+export function incompleteCopy({ facts }: FoundMirror, invocation: string): string {
+  return `the copy is incomplete, so the source never had this state. Restore a backup instead, or open the copy as it is with "${reopenCommand(facts.space, invocation)}"`;
 }
 
 export function lossOf(

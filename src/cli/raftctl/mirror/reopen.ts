@@ -27,8 +27,7 @@ export async function reopen(context: CommandContext): Promise<ExitCode> {
       throw new CliError(`${name} is not closed, so nothing was changed`, EXIT_CODE.failure);
     }
     if (reason === "suspended" && (discards || !command.flags.has("yes"))) {
-      const advice =
-        "remove suspend from its entry in spec.auth.tenants, or add --yes if no operator runs";
+      const advice = `remove suspend from its entry in spec.auth.tenants${discards ? " first" : ", or add --yes if no operator runs"}`;
       throw new CliError(`${name} is suspended: ${advice}`, EXIT_CODE.failure);
     }
     await checkAbandoned(context, keyspace, facts);
@@ -36,6 +35,9 @@ export async function reopen(context: CommandContext): Promise<ExitCode> {
     terminal.note(
       discards ? `WARNING: All ${keys} keys of ${name} will be deleted.` : warningOf(reason, facts),
     );
+    if (discards && fencePlanOf(facts.gate) !== null) {
+      terminal.note(warningOf("fenced", facts));
+    }
     const plan = mirrorPlanOf(facts.gate);
     if (plan?.hasFenced === true && (noteOf(facts)?.attempt ?? 0) < facts.gate.attempt) {
       terminal.note(
@@ -88,7 +90,7 @@ async function checkAbandoned(
 
 function warningOf(reason: ClosedReason, { gate }: KeyspaceFacts): string {
   if (reason === "foreign") {
-    return "WARNING: A restore has brought back the keys of another tenant with this name, and the present tenant will be able to read them. If they are another team's, delete them with --discard.";
+    return "WARNING: A restore has brought back the keys of another tenant with this name, and the present tenant will be able to read them. If they are another team's, and you have not replaced them since, delete them with --discard.";
   }
   if (reason === "incomplete") {
     return "WARNING: An interrupted restore has left a mix of old and restored keys. Repeat it, or undo it with tenant restore --cancel, unless neither is possible.";

@@ -183,6 +183,12 @@ class RestoreDialogue {
       );
     }
     const { gate, snapshot, saved } = this.#parts;
+    const identity = gate?.found.identity ?? saved.identity;
+    if (saved.prefix === this.#tenant.prefix && identity !== saved.identity) {
+      terminal.note(
+        `warning: the backup has another tenant with the name ${name}, which was deleted or is in another cluster: make sure that its keys belong to the same team`,
+      );
+    }
     if (saved.isMirrorTarget) {
       terminal.note(
         "warning: this backup was taken while a mirror was copying into the tenant, so it is complete only if that mirror had reached the phase Following",
