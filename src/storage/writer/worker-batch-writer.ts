@@ -80,7 +80,11 @@ export class WorkerBatchWriter implements BatchWriter {
     const { handle, synced } = db;
     const worker = createWorker({ handle, synced, path });
     const writer = new WorkerBatchWriter(db, worker, new WalSync(path));
-    await writer.#wait();
+    await writer.#wait().catch(async (error: unknown) => {
+      // The caller closes the database next, which no other thread may still be using.
+      await writer.#exited;
+      throw error;
+    });
     // An idle writer must not keep the process alive.
     writer.#worker.unref();
     return writer;
@@ -184,7 +188,8 @@ export class WorkerBatchWriter implements BatchWriter {
   #receive(response: WriterResponse): void {
     const request = this.#pending.shift();
     assert(request !== undefined, "the batch writer's thread answers each request once");
-    if (this.#pending.length === 0) {
+    // The process must outlive a stopping thread, because the database is closed after it.
+    if (this.#pending.length === 0 && !this.#stopping) {
       this.#worker.unref();
     }
     if (request.isSynced) {
