@@ -8,7 +8,9 @@ FROM --platform=$BUILDPLATFORM ${NODE_IMAGE} AS packages
 WORKDIR /app
 COPY package.json package-lock.json ./
 # No package gets to run a script: the binding's only looks whether its prebuilt binary fits, and the binary is loaded by that name at run time.
-RUN npm ci --ignore-scripts --no-audit --no-fund
+# The binding is an optional package, so npm would succeed even if it could not download it.
+RUN npm ci --include=optional --ignore-scripts --no-audit --no-fund \
+ && ls node_modules/rocksdb/binding.js
 
 # RocksDB's binding, compiled on request, or where the package has no binary for the processor. This depends only on that package, so other changes do not repeat it.
 FROM --platform=$BUILDPLATFORM ${NODE_IMAGE} AS binding
@@ -39,8 +41,9 @@ COPY src src
 RUN npm run --silent build
 ARG TARGETARCH
 # The packages are installed again, because the checksums' binary is in a package for each processor.
-RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund \
+RUN npm ci --omit=dev --include=optional --ignore-scripts --no-audit --no-fund \
       "--cpu=$(echo "${TARGETARCH:-$(dpkg --print-architecture)}" | sed s/amd64/x64/)" \
+ && ls node_modules/rocksdb/binding.js \
  # Sources and other platforms' binaries of RocksDB, 46 of 54 MB; the licenses stay.
  && find node_modules/rocksdb -type f ! -iname '*license*' ! -iname 'copying*' ! -path '*/prebuilds/linux-*' ! -name '*.js' ! -name package.json -delete \
  && find node_modules/rocksdb -type d -empty -delete \
@@ -65,6 +68,8 @@ COPY --from=build /image /
 COPY LICENSE package.json /app/
 COPY --from=build /app/node_modules /app/node_modules
 COPY --from=binding /app/node_modules/rocksdb/build/Release /app/node_modules/rocksdb/build/Release
+# Scanners cannot tell that the binding contains RocksDB, unless this file says so.
+COPY scripts/rocksdb.cdx.json /app/node_modules/rocksdb/
 COPY --from=build /app/dist /app/dist
 # The machines that new clusters may use, as in their label kubernetes.io/arch. Name them all if you build for several: `amd64,arm64`.
 ARG TARGETARCH

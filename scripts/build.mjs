@@ -8,6 +8,7 @@ import {
   chmodSync,
   cpSync,
   existsSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -16,7 +17,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const root = fileURLToPath(new URL("..", import.meta.url));
@@ -42,6 +43,11 @@ const ENTRIES = [
   "process/poison/watchdog-thread.ts",
   "gen/proto.js",
 ];
+
+/** esbuild separates the parts of a path with slashes, even on Windows. */
+const pathBelow = (folder, file) => relative(folder, file).replaceAll(sep, "/");
+
+const manifestOf = (folder) => JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8"));
 
 const filesOf = (folder) =>
   readdirSync(folder, { recursive: true, withFileTypes: true })
@@ -104,7 +110,7 @@ export const options = {
  */
 async function joinSources(folder) {
   const esbuild = await import("esbuild");
-  const { dependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const { dependencies, optionalDependencies } = manifestOf(".");
   const { metafile } = await esbuild.build({
     ...options,
     entryPoints: ENTRIES.map((name) => `src/${name}`),
@@ -112,7 +118,7 @@ async function joinSources(folder) {
     outdir: folder,
     splitting: true,
     chunkNames: "shared/[name]-[hash]",
-    external: Object.keys(dependencies),
+    external: Object.keys({ ...dependencies, ...optionalDependencies }),
     metafile: true,
     plugins: [
       {
@@ -121,7 +127,7 @@ async function joinSources(folder) {
           build.onResolve(
             { filter: /\/(?:client-node|x509|s3-client)\.ts$/ },
             ({ path, resolveDir }) => {
-              const module = relative(join(root, "src"), resolve(resolveDir, path)).slice(0, -3);
+              const module = pathBelow(join(root, "src"), resolve(resolveDir, path)).slice(0, -3);
               return BUNDLED.includes(module) ? { path: `../${module}.js`, external: true } : null;
             },
           );
@@ -130,7 +136,7 @@ async function joinSources(folder) {
     ],
   });
   // Relative to the module, a file is found from all folders of dist/, but not from dist/ itself.
-  const own = metafile.outputs[relative(root, join(folder, "index.js"))].inputs;
+  const own = metafile.outputs[pathBelow(root, join(folder, "index.js"))].inputs;
   const misplaced = Object.keys(own).filter((file) =>
     readFileSync(join(root, file), "utf8").includes("import.meta"),
   );
@@ -162,6 +168,7 @@ async function bundleModule(folder, module) {
     },
   });
   writeLicenses(file, metafile);
+  writeManifests(folder, metafile);
 }
 
 /** The live page of `raftctl ui`: one script, and files that are served as they are. */
@@ -180,31 +187,41 @@ async function bundlePage(folder) {
     legalComments: "none",
   });
   writeLicenses(file, metafile);
+  writeManifests(folder, metafile);
   for (const name of ["index.html", "page.css", "icon.svg"]) {
     cpSync(join(root, "src/page", name), join(folder, "page", name));
   }
 }
 
+/** Returns the folders of the packages that a bundle contains. */
+function packagesIn(metafile) {
+  const folders = Object.keys(metafile.inputs).flatMap(
+    (input) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? [],
+  );
+  return [...new Set(folders)].sort();
+}
+
+/** Vulnerability scanners recognize a package by its package.json, which a bundle does not keep. */
+function writeManifests(folder, metafile) {
+  for (const { name, version, license } of packagesIn(metafile).map(manifestOf)) {
+    const place = join(folder, "bundled", `${name}@${version}`);
+    mkdirSync(place, { recursive: true });
+    writeFileSync(join(place, "package.json"), `${JSON.stringify({ name, version, license })}\n`);
+  }
+}
+
 /** The licences of the packages that a bundle contains, next to it. */
 export function writeLicenses(file, metafile) {
-  const packages = new Set(
-    Object.keys(metafile.inputs).flatMap(
-      (input) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? [],
-    ),
-  );
   writeFileSync(
     file.replace(/\.js$/, ".licenses.txt"),
-    [...packages]
-      .sort()
+    packagesIn(metafile)
       .map(licenseOf)
       .join(`\n${"-".repeat(80)}\n\n`),
   );
 }
 
 function licenseOf(folder) {
-  const { name, version, license } = JSON.parse(
-    readFileSync(join(root, folder, "package.json"), "utf8"),
-  );
+  const { name, version, license } = manifestOf(folder);
   const texts = readdirSync(join(root, folder))
     .filter((file) => /^(licen[cs]e|copying|notice)/i.test(file))
     .map((file) => readFileSync(join(root, folder, file), "utf8").trim());

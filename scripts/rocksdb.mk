@@ -12,6 +12,11 @@ OBJECTS := $(PACKAGE)/build/objects
 BINDING := $(PACKAGE)/build/Release/rocksdb.node
 NODE_HEADERS := node_modules/node-api-headers/include
 
+# npm removes an optional package whose install script fails, as this one does without a binary.
+ifeq ($(wildcard $(SOURCES)/src.mk),)
+$(error RocksDB's sources are not in $(PACKAGE). Run "npm ci --ignore-scripts --include=optional" first)
+endif
+
 include $(SOURCES)/src.mk
 FILES := $(filter-out util/build_version.cc,$(filter %.cc,$(LIB_SOURCES)))
 

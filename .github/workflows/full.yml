@@ -10,6 +10,15 @@ permissions:
   contents: read
 
 jobs:
+  audit:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      # Development packages count too, because the build bundles some of them.
+      - run: npm audit --package-lock-only --include=dev --audit-level=high
   list:
     runs-on: ubuntu-24.04
     outputs:

@@ -67,6 +67,8 @@ export function listContents({ version, time }: Release, image: Image, place: Pl
       "scan",
       "--quiet",
       ...name,
+      // This reads the file in which the image declares RocksDB.
+      "--select-catalogers=+sbom-cataloger",
       "--output=spdx-json",
       `oci-dir:${single}`,
     ]);

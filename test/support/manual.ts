@@ -56,7 +56,7 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   "buildx build": "needs Docker and a registry",
   '"kubernetes.io/arch":"arm64"': "the tests have no such Kubernetes node",
   "PROCESSOR=x86-64-v2": "compiles RocksDB, which takes too long for each run",
-  "build:rocksdb": "the same",
+  "build:rocksdb": "the same; `npm run processors` installs and compiles in this way",
   "monitoring.podMonitor": "needs the CRDs of the Prometheus operator",
   "manifests/monitoring.yaml": "the same; `npm run alerts` gives its objects to a Prometheus",
   "logs demo-2 --previous": "needs a member that has restarted",

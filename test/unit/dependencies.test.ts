@@ -10,9 +10,8 @@ const BUNDLED = [
   "backup/s3/s3-client.ts",
 ];
 
-const { dependencies } = JSON.parse(readFileSync("package.json", "utf8")) as {
-  readonly dependencies: Readonly<Record<string, string>>;
-};
+const about = JSON.parse(readFileSync("package.json", "utf8"));
+const dependencies: object = { ...about.dependencies, ...about.optionalDependencies };
 const files = readdirSync("src", { recursive: true, encoding: "utf8" }).filter((file) =>
   /(?<!\.d)\.[jt]s$/.test(file),
 );

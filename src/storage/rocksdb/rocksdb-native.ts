@@ -1,10 +1,11 @@
 import process from "node:process";
+import { errorCode } from "../../utils/thrown.ts";
 import { checkProcessor } from "./processor-check.ts";
 import { StorageError } from "../types.ts";
 
 /**
  * The native functions of the RocksDB binding that are used here (the dependency named `rocksdb`,
- * pinned to one version).
+ * pinned to one version). docs/decisions/binding.md says what an update must check.
  *
  * The binding's own class is not used, because it is made for asynchronous use: its batches keep
  * every operation twice, and its iterators stay registered until an asynchronous close.
@@ -73,6 +74,7 @@ export interface NativeBinding {
   batch_del(batch: Native, key: Uint8Array, options: object): void;
   /** Removes all operations, and keeps the memory for others. */
   batch_clear(batch: Native): void;
+  /** Returns only when the batch is written, and with `sync` only when it is durable. */
   batch_write(db: Native, batch: Native, options: { readonly sync: boolean }): void;
 }
 
@@ -110,9 +112,10 @@ function describePlatform(): string {
   return `${process.platform}-${process.arch}${library}`;
 }
 
+const HOW_TO_GET_IT =
+  "It has binaries for linux-x64 with glibc 2.34 or newer, and for darwin-arm64. On those platforms, run `npm install --include=optional`. Elsewhere, use the image of this project, or compile the binding: see docs/operating/installing.md#without-a-container";
+
 export async function loadBinding(importer: ImportBinding): Promise<NativeBinding> {
-  const needed =
-    "needed is linux-x64 with glibc 2.34 or newer, or darwin-arm64: run on one of them (Debian 12, Ubuntu 22.04 or the image of this project), or compile the binding in a clone of this project by `npm run build:rocksdb`";
   let module: unknown;
   try {
     module = await importer();
@@ -121,8 +124,11 @@ export async function loadBinding(importer: ImportBinding): Promise<NativeBindin
       throw error;
     }
     const platform = describePlatform();
+    const problem = String(errorCode(error)).endsWith("MODULE_NOT_FOUND")
+      ? "is not installed on"
+      : "has no binary that loads on";
     throw new StorageError(
-      `cannot load RocksDB: no binary for this platform, found ${platform}; ${needed}`,
+      `cannot load RocksDB: the optional package rocksdb ${problem} ${platform}. ${HOW_TO_GET_IT}`,
       { code: "UNSUPPORTED_PLATFORM", platform },
       { cause: error },
     );
@@ -132,7 +138,7 @@ export async function loadBinding(importer: ImportBinding): Promise<NativeBindin
   if (!isNativeBinding(binding)) {
     const platform = describePlatform();
     throw new StorageError(
-      `cannot load RocksDB: the binding on ${platform} lacks one of ${NATIVE_FUNCTIONS.join(", ")}; ${needed}`,
+      `cannot load RocksDB: the binding on ${platform} lacks one of ${NATIVE_FUNCTIONS.join(", ")}. ${HOW_TO_GET_IT}`,
       { code: "UNSUPPORTED_PLATFORM", platform },
     );
   }

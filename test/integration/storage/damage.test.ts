@@ -344,7 +344,7 @@ describe("a damaged volume", () => {
 
     expect(error.code).toBe("UNSUPPORTED_PLATFORM");
     expect(error.message).toMatch(
-      new RegExp(`${process.platform}-${process.arch}.*needed is linux-x64 with glibc 2.34`),
+      new RegExp(`${process.platform}-${process.arch}.*binaries for linux-x64 with glibc 2.34`),
     );
   });
 

@@ -2,17 +2,19 @@
  * `npm run package-test -- [--npm VERSION] [--short]`: whether the package works for those who
  * install it. In folders outside the checkout it is packed in a fresh clone and installed from the
  * archive, and installed from git; each time its commands run, and once the programs that import
- * it: the library page's example, the samples, and those of an earlier release.
+ * it: the library page's example, the samples, and those of an earlier release. npm, pnpm and Yarn
+ * also install it as on a machine that can neither load nor compile RocksDB.
  *
  * `--npm` takes that version from the registry in place of the one on PATH. `--short` installs the
  * package only once, from the archive into a project. Exit codes: 0, 1 where something does not
  * work.
  */
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { parseArgs } from "node:util";
+import { INSTALLERS, OTHER_PLATFORM, tryWithoutRocksDb } from "./package-managers.ts";
 import { localEnvironment } from "../../support/local-environment.ts";
 import { makeFreshClone } from "./fresh-clone.ts";
 import { Shell } from "./shell.ts";
@@ -51,11 +53,11 @@ const environment: NodeJS.ProcessEnv = {
   ].join(delimiter),
 };
 
-function shellIn(folder: string): Shell {
+function shellIn(folder: string, more: NodeJS.ProcessEnv = {}): Shell {
   mkdirSync(folder, { recursive: true });
   return new Shell({
     cwd: folder,
-    environment: { ...environment, ...localEnvironment(join(folder, "raftctl")) },
+    environment: { ...environment, ...localEnvironment(join(folder, "raftctl")), ...more },
   });
 }
 
@@ -78,6 +80,33 @@ async function tryPrograms(project: Project): Promise<void> {
   await step("  all four programs start", () => tryHelp(project));
   await step("  a cluster of three, a write and a read", () => tryCluster(project));
   await step("  no API server, said in a sentence", () => tryWithoutApiServer(project));
+}
+
+async function tryInstallers(server: Project, archive: string): Promise<void> {
+  writeFileSync(inRoot("other-platform.cjs"), OTHER_PLATFORM);
+  const otherPlatform = {
+    NODE_OPTIONS: `--require ${inRoot("other-platform.cjs")}`,
+    CC: "false",
+    CXX: "false",
+    // Otherwise node-gyp would download the headers of Node.js.
+    npm_config_nodedir: join(process.execPath, "../.."),
+    YARN_CACHE_FOLDER: inRoot("yarn-cache"),
+    YARN_ENABLE_TELEMETRY: "0",
+  };
+  try {
+    const started = await server.shell.run("npx --no -- raftctl local up --detach --timeout 600");
+    const [endpoint = ""] = /127\.0\.0\.1:\d+/.exec(started) ?? [];
+    for (const [name, installer] of Object.entries(INSTALLERS)) {
+      const folder = inRoot(`with-${name.replace(" ", "-").toLowerCase()}`);
+      const shell = shellIn(folder, otherPlatform);
+      await step(`${name}, on a machine without RocksDB`, async () => {
+        await shell.run(`npm init --yes && ${installer.add}${archive}`);
+        await tryWithoutRocksDb({ folder, shell }, installer, endpoint);
+      });
+    }
+  } finally {
+    await server.shell.ask("npx --no -- raftctl local stop");
+  }
 }
 
 function checkContents(folder: string): void {
@@ -123,6 +152,7 @@ async function main(): Promise<void> {
     return;
   }
 
+  await tryInstallers(packedProject, inRoot(`clone/${archive}`));
   await step("  kubectl raft, installed for the machine", () =>
     tryKubectlPlugin(packedProject, `../clone/${archive}`),
   );

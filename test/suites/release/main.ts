@@ -22,6 +22,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { missingComponents } from "./components.ts";
 import { makeFreshClone } from "../package/fresh-clone.ts";
 import { LocalRegistry } from "./local-registry.ts";
 import { provideNodeImage } from "./node-image.ts";
@@ -120,13 +121,13 @@ async function main(withKubernetes: boolean): Promise<void> {
         [],
       );
     });
-    check("the SBOM is read by a second tool", () => {
+    check("the SBOM names every component, and is read by a second tool", () => {
       const tools = join(scratch, "spdx");
       execFileSync("python3", ["-m", "venv", tools]);
       execFileSync(join(tools, "bin/pip"), ["install", "--quiet", SBOM_READER]);
       for (const architecture of ["amd64", "arm64"]) {
         const file = `raftcluster-linux-${architecture}.spdx.json`;
-        assert.match(readFileSync(join(folder, file), "utf8"), /pkg:npm\/protobufjs@/);
+        assert.deepEqual(missingComponents(readFileSync(join(folder, file), "utf8"), clone), []);
         read(join(tools, "bin/pyspdxtools"), ["--infile", file], folder);
       }
     });

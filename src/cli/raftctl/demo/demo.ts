@@ -2,6 +2,7 @@ import { rmSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { checkMembersCanRun } from "../shell/members-check.ts";
 import { AdminClient } from "../../../operator/facts/admin-client.ts";
 import { LocalOperator } from "../../../operator/local-operator.ts";
 import { clusterFolder } from "../../../operator/local-host/local-host.ts";
@@ -28,6 +29,7 @@ const PAUSE_MS = 4000;
  */
 export async function demo(context: CommandContext): Promise<ExitCode> {
   const { terminal, signal, clock } = context;
+  await checkMembersCanRun();
   const root = await mkdtemp(join(tmpdir(), "raftctl-demo-"));
   const stop = new AbortController();
   const walking = AbortSignal.any([signal, stop.signal]);

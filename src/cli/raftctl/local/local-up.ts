@@ -1,3 +1,4 @@
+import { checkMembersCanRun } from "../shell/members-check.ts";
 import type { ClusterEvent } from "../../../operator/crd/api-types.ts";
 import { AdminClient } from "../../../operator/facts/admin-client.ts";
 import { OPERATOR_CRASH_POINTS } from "../../../operator/reconcile/crash-points.ts";
@@ -61,6 +62,7 @@ export async function localUp(context: CommandContext): Promise<ExitCode> {
   const timeout = timeoutSeconds(command);
   // The background process reads the variable again, but a bad value must not get that far.
   const clientPortFirst = firstClientPort(context.environment);
+  await checkMembersCanRun();
   const location = await prepareCluster(context, { mayRun: isDetached });
   return isDetached
     ? leaveRunning(context, location, timeout)

@@ -1,0 +1,28 @@
+version: 2
+updates:
+  - package-ecosystem: npm
+    directory: /
+    schedule:
+      interval: weekly
+    # A compromised version is usually withdrawn within days. Security updates do not wait.
+    cooldown:
+      default-days: 7
+    groups:
+      compatible:
+        update-types: [minor, patch]
+    ignore:
+      # docs/decisions/binding.md says what an update of RocksDB's binding must check.
+      - dependency-name: rocksdb
+      - dependency-name: "@nxtedition/rocksdb"
+      # These two must fit the oldest supported version of Node.js.
+      - dependency-name: "@types/node"
+        update-types: ["version-update:semver-major"]
+      - dependency-name: undici
+        update-types: ["version-update:semver-major"]
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: weekly
+    groups:
+      actions:
+        patterns: ["*"]
