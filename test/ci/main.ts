@@ -7,7 +7,7 @@ import { TOOLS } from "./tools.ts";
 const USAGE = `usage: .ci/run [--quick | --full [SHARD...] | --list [--json]]
 
   (nothing)          runs the gate, which needs root on Debian and installs what it lacks
-  --quick            runs npm test and the static checks, which need only Node.js
+  --quick            runs the fast tests and the static checks, which need only Node.js
   --full [SHARD...]  runs the named shards of the full run, or all of them
   --list             prints what runs when; with --json, it prints the names of the shards
 

@@ -48,6 +48,7 @@ function stage(...lanes: (readonly Step[])[]): Stage {
 }
 
 const README_TEST = "npm ci && npm test";
+const MODULES = "the other tests of the modules";
 const CHECKS = "types, lint, format and generated files";
 const FOR_TESTS: ToolName[] = [
   "go",
@@ -74,13 +75,14 @@ const OLDEST_API_SERVER: Step = step(
 
 /** `.ci/run --quick` needs nothing but Node.js, so it may skip the tests of the chart. */
 export const QUICK: readonly Stage[] = [
-  essential(step("npm test", 3, README_TEST)),
-  stage([step(CHECKS, 2, npm("check"))]),
+  essential(step("npm test", 2, README_TEST)),
+  stage([step(MODULES, 3, npm("test:modules")), step(CHECKS, 2, npm("check"))]),
 ];
 
 /** `.ci/run` has the same steps and seeds in every run. */
 export const GATE: readonly Stage[] = [
-  essential(step("npm test", 3, README_TEST, "go", "kubernetes", "openssl")),
+  essential(step("npm test", 2, README_TEST, "go", "kubernetes", "openssl")),
+  essential(step(MODULES, 3, npm("test:modules"), "go", "kubernetes", "openssl")),
   stage(
     // The tests wait for much of their time, so two workers would leave the cores idle.
     [step("integration tests", 14, `VITEST_MAX_WORKERS=3 ${npm("test:rest")}`, ...FOR_TESTS)],
@@ -160,7 +162,8 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
   ],
   pauses: [step("the gate's tests under pauses", 45, npm("test:stress --pauses"), ...FOR_TESTS)],
   "node-20": [
-    step("npm test", 3, ".ci/node 20 npm test", "go", "kubernetes", "openssl"),
+    step("npm test", 1, ".ci/node 20 npm test", "go", "kubernetes", "openssl"),
+    step(MODULES, 3, `.ci/node 20 ${npm("test:modules")}`, "go", "kubernetes", "openssl"),
     step(
       "start failures",
       1,

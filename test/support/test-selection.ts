@@ -1,19 +1,72 @@
+import { readdirSync } from "node:fs";
 import type { TestProjectInlineConfiguration } from "vitest/config";
 import { sized } from "./test-size.ts";
 
-const IN_PROCESS = "test/{unit,property,golden,paper,compliance,simulation}/**/*.test.ts";
-const INTEGRATION = "test/integration/**/*.test.ts";
-
-/** The integration tests that belong to `npm test`, because they are telling and cheap. */
-export const QUICK_INTEGRATION: readonly string[] = [
+/**
+ * The files and folders of `npm test`, which must stay at about a minute on two cores. A new test
+ * elsewhere runs in `npm run test:modules`, or in `npm run test:rest` if it is an integration test.
+ */
+export const QUICK: readonly string[] = [
+  // The algorithm.
+  "test/golden/",
+  "test/paper/",
+  "test/property/raft/",
+  "test/unit/raft/",
+  // The layers of the node.
+  "test/unit/core/",
+  "test/unit/messaging/",
+  "test/unit/node/",
+  "test/unit/transport/",
+  "test/property/transport/",
+  // The storage.
+  "test/property/storage/",
+  "test/unit/storage/",
+  // The operator's planning.
+  "test/unit/operator/admin/",
+  "test/unit/operator/facts/",
+  "test/unit/operator/verdicts/",
+  "test/unit/operator/crd/spec.test.ts",
+  "test/unit/operator/reconcile/assess.test.ts",
+  "test/unit/operator/reconcile/plan.test.ts",
+  "test/unit/operator/reconcile/replacement.test.ts",
+  "test/unit/operator/reconcile/scaling.test.ts",
+  "test/unit/operator/reconcile/scaling.property.test.ts",
+  // Some tests of every other module, and the rules for imports.
+  "test/unit/api/admin/",
+  "test/unit/api/pipeline/",
+  "test/unit/backup/archive-files.test.ts",
+  "test/unit/backup/restore-plan.test.ts",
+  "test/unit/cli/raftctl/shell/",
+  "test/unit/client/",
+  "test/unit/define/definition.test.ts",
+  "test/unit/etcd-client/connection-problem.test.ts",
+  "test/unit/fairness/",
+  "test/unit/grpc/unary-call.test.ts",
+  "test/unit/key-restore/",
+  "test/unit/mirror/tenant-gates.test.ts",
+  "test/unit/model/",
+  "test/unit/page/",
+  "test/unit/process/identity/",
+  "test/unit/process/memory/",
+  "test/unit/snapshot-files/file-fit.test.ts",
+  "test/unit/state-machine/kv/command.test.ts",
+  "test/unit/state-machine/kv/etcd-rules.test.ts",
+  "test/unit/state-machine/sessions/",
+  "test/unit/testing/",
+  "test/unit/tidy.test.ts",
+  "test/unit/tls/entrance.test.ts",
+  "test/unit/utils/bounded-queue.test.ts",
+  "test/unit/utils/checksums.test.ts",
+  "test/unit/utils/deadline.test.ts",
+  // Real members, which are scaled under writes.
   "test/integration/local/three-members.test.ts",
   "test/integration/server/grpc-front.test.ts",
 ];
 
 /**
- * The other tests that `npm test` leaves to `npm run test:rest`. Each takes seconds even in its
- * short form, because it plays long scenarios, reaches real limits with large data, waits for real
- * timeouts, or starts other programs.
+ * The tests that `npm run test:modules` leaves to `npm run test:rest`. Each takes seconds even in
+ * its short form, because it plays long scenarios, reaches real limits with large data, waits for
+ * real timeouts, or starts other programs.
  */
 export const SLOW: readonly string[] = [
   "test/compliance/backup-destination.test.ts",
@@ -144,47 +197,46 @@ const QUICK_NODE_OPTIONS = [
   ...(process.versions.node.startsWith("20.") ? ["--interrupt-budget=2000000"] : []),
 ];
 
-interface Selection {
-  readonly include: string[];
-  readonly exclude: string[];
+const SELECTIONS = ["quick", "modules", "rest"] as const;
+
+/** Returns the one value of `RAFT_TESTS` that runs a file, given from the repository's root. */
+function selectionOf(file: string): (typeof SELECTIONS)[number] {
+  if (SLOW.includes(file)) {
+    return "rest";
+  }
+  if (QUICK.some((start) => file.startsWith(start))) {
+    return "quick";
+  }
+  return file.startsWith("test/integration/") ? "rest" : "modules";
 }
 
-/** Whether the file, named from the repository's root, belongs to `npm test`. */
-export function isQuick(file: string): boolean {
-  return file.startsWith("test/integration/")
-    ? QUICK_INTEGRATION.includes(file)
-    : !SLOW.includes(file);
+/** Returns the files for a value of `RAFT_TESTS`, or all files if it is unset. */
+export function selectTests(selection: string | undefined): string[] {
+  const all = readdirSync(new URL("..", import.meta.url), { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".test.ts"))
+    .map((file) => `test/${file}`);
+  if (selection === undefined) {
+    return all;
+  }
+  if (!SELECTIONS.some((known) => known === selection)) {
+    throw new Error(
+      `RAFT_TESTS is ${JSON.stringify(selection)}: it must be ${SELECTIONS.join(", ")} or unset`,
+    );
+  }
+  const omitted = sized({ short: FULL_ONLY, full: [] });
+  return all.filter((file) => selectionOf(file) === selection && !omitted.includes(file));
 }
 
 /** Most files share the modules that they import, which takes half the time. */
 export function createProjects(selection: string | undefined): TestProjectInlineConfiguration[] {
-  const { include, exclude } = selectTests(selection);
-  const execArgv = selection === "quick" ? QUICK_NODE_OPTIONS : [];
-  const replacing = REPLACING_MODULES.filter(
-    (file) => selection === undefined || isQuick(file) === (selection === "quick"),
-  );
-  const shared = { isolate: false, include, exclude: [...exclude, ...REPLACING_MODULES] };
+  const files = selectTests(selection);
+  const execArgv = selection === "quick" || selection === "modules" ? QUICK_NODE_OPTIONS : [];
+  const replacing = REPLACING_MODULES.filter((file) => files.includes(file));
+  // Unlike a list of files, a pattern also finds those that are added in watch mode.
+  const include = selection === undefined ? ["test/**/*.test.ts"] : files;
+  const shared = { isolate: false, include, exclude: [...REPLACING_MODULES] };
   return [
     { extends: true, test: { name: "shared", execArgv, ...shared } },
     { extends: true, test: { name: "own modules", execArgv, include: replacing } },
   ];
-}
-
-/** The files for `RAFT_TESTS`: `quick`, `rest` for all others, or unset for all. */
-function selectTests(selection: string | undefined): Selection {
-  switch (selection) {
-    case undefined:
-      return { include: [IN_PROCESS, INTEGRATION], exclude: [] };
-    case "quick":
-      return { include: [IN_PROCESS, ...QUICK_INTEGRATION], exclude: [...SLOW] };
-    case "rest":
-      return {
-        include: [INTEGRATION, ...SLOW],
-        exclude: [...QUICK_INTEGRATION, ...sized({ short: FULL_ONLY, full: [] })],
-      };
-    default:
-      throw new Error(
-        `RAFT_TESTS is ${JSON.stringify(selection)}: it must be quick, rest or unset`,
-      );
-  }
 }

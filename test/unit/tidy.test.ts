@@ -3,9 +3,9 @@ import { posix as path } from "node:path";
 import { describe, expect, it } from "vitest";
 import {
   FULL_ONLY,
-  isQuick,
-  QUICK_INTEGRATION,
+  QUICK,
   REPLACING_MODULES,
+  selectTests,
   SLOW,
 } from "../support/test-selection.ts";
 
@@ -426,16 +426,14 @@ describe("the sources", () => {
   });
 
   it("keeps tests of every module in npm test", () => {
-    const tests = readdirSync("test", { recursive: true, encoding: "utf8" })
-      .filter((file) => file.endsWith(".test.ts"))
-      .map((file) => path.join("test", file));
-    const tested = tests.filter(isQuick).map((file) => file.split("/")[2]);
+    const tests = selectTests(undefined);
+    const tested = selectTests("quick").map((file) => file.split("/")[2]);
     // The first is generated, and the second only exports parts of other modules.
     const modules = Object.keys(allowed).filter((name) => name !== "gen" && name !== "index.ts");
 
     expect(modules.filter((name) => !tested.includes(path.basename(name, ".ts")))).toEqual([]);
-    const listed = [...QUICK_INTEGRATION, ...SLOW, ...FULL_ONLY];
-    expect(listed.filter((file) => !tests.includes(file))).toEqual([]);
+    const listed = [...QUICK, ...SLOW, ...FULL_ONLY];
+    expect(listed.filter((start) => !tests.some((file) => file.startsWith(start)))).toEqual([]);
   });
 
   it("has no line of a comment beyond 100 columns", () => {

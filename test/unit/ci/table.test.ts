@@ -2,7 +2,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { GATE, SHARDS, TEST_FOLDERS } from "../../ci/table.ts";
+import { createProjects, FULL_ONLY, SLOW } from "../../support/test-selection.ts";
+import { GATE, QUICK, SHARDS, type Step, TEST_FOLDERS } from "../../ci/table.ts";
 import { chooseScenarios, SCENARIO_GROUPS } from "../../suites/e2e/scenario-groups.ts";
 
 const { scripts } = JSON.parse(readFileSync("package.json", "utf8")) as {
@@ -109,6 +110,35 @@ describe("the release workflow", () => {
 });
 
 describe("the gate", () => {
+  const files = filesIn("test").filter((file) => file.endsWith(".test.ts"));
+
+  /** Follows the commands through package.json to the files that Vitest is given. */
+  function filesRunBy(steps: readonly Step[]): readonly string[] {
+    return steps
+      .flatMap(({ command }) => /npm (?:run --silent )?(test\S*)$/.exec(command)?.[1] ?? [])
+      .flatMap((script) => /RAFT_TESTS=(\w+) vitest run$/.exec(scripts[script] ?? "")?.[1] ?? [])
+      .flatMap(createProjects)
+      .flatMap(({ test }) => test?.include?.filter((file) => !test.exclude?.includes(file)) ?? []);
+  }
+
+  it("runs every test file once, except those that are listed for the full run", () => {
+    const run = filesRunBy(GATE.flatMap(({ lanes }) => lanes.flat()));
+    const isWanted = (file: string): boolean => !FULL_ONLY.includes(file);
+
+    expect(run.filter(isWanted).toSorted()).toEqual(files.filter(isWanted).toSorted());
+  });
+
+  it.each([
+    ["for pull requests", QUICK.flatMap(({ lanes }) => lanes.flat())],
+    ["on Node.js 20", SHARDS["node-20"] ?? []],
+  ])("has all its fast tests run %s too", (_, steps) => {
+    const run = filesRunBy(steps);
+    const fast = files.filter((file) => !file.includes("/integration/") && !SLOW.includes(file));
+
+    expect(fast.filter((file) => !run.includes(file))).toEqual([]);
+    expect(run).toContain("test/integration/local/three-members.test.ts");
+  });
+
   it("gives a seed to each suite that would otherwise take one from the clock", () => {
     const random = GATE.flatMap(({ lanes }) => lanes.flat())
       .map(({ command }) => command)
