@@ -55,8 +55,8 @@ export interface RaftCoreDependencies {
  *
  * Stepping the algorithm between the first and the last of these calls throws an InvariantError,
  * with one exception. While an output of the kind `append` waits for its sync, reads, proposals and
- * the messages that `mayStepBeside` allows can be stepped, and `processBeside` returns their work.
- * `applyConfChange` and the methods that only ask something may be called at any time.
+ * the messages that `mayStepDuringSync` allows can be stepped, and `processDuringSync` returns
+ * their work. `applyConfChange` and the methods that only ask something may be called at any time.
  */
 export class RaftCore {
   readonly #rawNode: RawNode;
@@ -100,7 +100,7 @@ export class RaftCore {
    * Passes a peer's message to the algorithm. Types that never travel between nodes are ignored.
    */
   receiveRaftMessage(message: Message): StepResult {
-    if (!this.mayStepBeside(message)) {
+    if (!this.mayStepDuringSync(message)) {
       this.#assertStepping("a message");
     }
     this.#activity.received(message);
@@ -108,8 +108,8 @@ export class RaftCore {
   }
 
   /** Returns true if a sync of new entries is running, and this message need not wait for it. */
-  mayStepBeside(message: Message): boolean {
-    return this.#stage === "append" && this.#rawNode.mayStepBeside(message);
+  mayStepDuringSync(message: Message): boolean {
+    return this.#stage === "append" && this.#rawNode.mayStepDuringSync(message);
   }
 
   /**
@@ -126,7 +126,7 @@ export class RaftCore {
 
   /** Appends all proposals or none, in order, and sends them to each peer in one append message. */
   propose(proposals: readonly Proposal[]): ProposeResult {
-    this.#assertSteppingBeside("a proposal");
+    this.#assertSteppingDuringSync("a proposal");
     return this.#rawNode.proposeEntries(proposals);
   }
 
@@ -168,7 +168,7 @@ export class RaftCore {
   }
 
   readIndex(context: Uint8Array): StepResult {
-    this.#assertSteppingBeside("a read");
+    this.#assertSteppingDuringSync("a read");
     return this.#rawNode.readIndex(context);
   }
 
@@ -289,10 +289,10 @@ export class RaftCore {
    * Returns an output that needs nothing from the sync in progress, or null if there is none. It
    * has committed entries only if the caller `applies` them now.
    */
-  processBeside(options: { readonly applies: boolean }): RaftOutput | null {
+  processDuringSync(options: { readonly applies: boolean }): RaftOutput | null {
     const ready = this.#ready;
     assert(ready !== null && this.#stage === "append", "no entries are being synced");
-    const { messages, readStates, committedEntries } = this.#rawNode.readyBeside(options);
+    const { messages, readStates, committedEntries } = this.#rawNode.readyDuringSync(options);
     if (messages.length + readStates.length + committedEntries.length === 0) {
       return null;
     }
@@ -431,7 +431,7 @@ export class RaftCore {
     return { to: message.to, message: sent, requirePersistence };
   }
 
-  #assertSteppingBeside(what: string): void {
+  #assertSteppingDuringSync(what: string): void {
     if (this.#stage !== "append") {
       this.#assertStepping(what);
     }

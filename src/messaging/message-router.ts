@@ -78,7 +78,7 @@ const DISCOVERIES_MAX = 64;
  * Once a turn has lasted this many ticks, nothing more is stepped during its sync. The member then
  * falls silent, so that a leader with a hung disk is replaced.
  */
-const BESIDE_TICKS_MAX = 3;
+const DURING_SYNC_TICKS_MAX = 3;
 const YIELDS_EVERY = 16;
 
 /**
@@ -107,8 +107,8 @@ export class MessageRouter {
   readonly #ticks: TickSource;
   readonly #wakeUp = new WakeUp();
   /** Wakes the work during a sync, which must not use up a signal that is meant for a turn. */
-  readonly #wakeUpBeside = new WakeUp();
-  readonly #besideMsMax: number;
+  readonly #wakeUpDuringSync = new WakeUp();
+  readonly #duringSyncMsMax: number;
   #isStopping = false;
   #turnSinceMs: number | null = null;
   /**
@@ -119,7 +119,7 @@ export class MessageRouter {
 
   constructor(options: MessageRouterOptions, dependencies: MessageRouterDependencies) {
     this.#dependencies = dependencies;
-    this.#besideMsMax = BESIDE_TICKS_MAX * options.tickMs;
+    this.#duringSyncMsMax = DURING_SYNC_TICKS_MAX * options.tickMs;
     this.#inbox = new BoundedQueue({
       itemsMax: options.inboxMessagesMax,
       bytesMax: options.inboxBytesMax,
@@ -145,7 +145,8 @@ export class MessageRouter {
 
   /**
    * How long the run loop's current turn has lasted; 0 between turns. A turn ends when its writes
-   * are done, and no heartbeat is sent until then.
+   * are done. No tick is stepped until then, so the periodic heartbeats wait, although those that
+   * confirm reads can be sent during a sync.
    */
   get turnMs(): number {
     return this.#turnSinceMs === null ? 0 : this.#dependencies.clock.now() - this.#turnSinceMs;
@@ -180,7 +181,7 @@ export class MessageRouter {
    */
   wake(): void {
     this.#wakeUp.ring();
-    this.#wakeUpBeside.ring();
+    this.#wakeUpDuringSync.ring();
   }
 
   reportUnreachable(nodeId: NodeId): void {
@@ -350,7 +351,7 @@ export class MessageRouter {
     crashPoint("node-after-ready");
     const writing = this.#process(output);
     const isOverlapped = writing !== null && output.kind === "append";
-    return andThen(isOverlapped ? this.#workBeside(writing) : writing, () => {
+    return andThen(isOverlapped ? this.#workDuringSync(writing) : writing, () => {
       const light = core.advanceAppend();
       this.#advanceApply(output);
       return andThen(this.#process(light), () => this.#finishOutput(light));
@@ -370,29 +371,29 @@ export class MessageRouter {
    * Steps, sends and applies whatever needs nothing from the sync of new entries, until that ends.
    * `docs/decisions/syncs.md` has the safety argument.
    */
-  async #workBeside(writing: Promise<unknown>): Promise<void> {
+  async #workDuringSync(writing: Promise<unknown>): Promise<void> {
     const { core, storage, yieldToIo } = this.#dependencies;
     const applies = storage.appliesDuringSync === true;
     let isWritten = false;
     const end = (): void => {
       isWritten = true;
-      this.#wakeUpBeside.ring();
+      this.#wakeUpDuringSync.ring();
     };
     const ended = writing.then(end, end);
     const mayGoOn = (): boolean =>
-      !isWritten && !this.#isStopping && this.turnMs < this.#besideMsMax;
+      !isWritten && !this.#isStopping && this.turnMs < this.#duringSyncMsMax;
     try {
       for (let count = 1; mayGoOn(); count += 1) {
-        this.#wakeUpBeside.clear();
-        this.#routeBeside();
-        const output = core.processBeside({ applies });
+        this.#wakeUpDuringSync.clear();
+        this.#routeDuringSync();
+        const output = core.processDuringSync({ applies });
         if (output !== null) {
           await this.#process(output);
           this.#advanceApply(output);
         }
         const hasApplied = output !== null && output.committedEntries.length > 0;
         if (!hasApplied && !this.#isReadRoundDue) {
-          await this.#wakeUpBeside.wait();
+          await this.#wakeUpDuringSync.wait();
         }
         // The end of the sync must be noticed even if all inputs come from this process's promises.
         if (count % YIELDS_EVERY === 0) {
@@ -411,10 +412,10 @@ export class MessageRouter {
    * Any other message, and all that follow it, wait for the next turn. So do a leader's proposals,
    * which could not be synced any sooner, and then share one message to each peer.
    */
-  #routeBeside(): void {
+  #routeDuringSync(): void {
     const { core } = this.#dependencies;
     const mayRoute = (message: Message | undefined): message is Message =>
-      message !== undefined && (message.type === "propose" || core.mayStepBeside(message));
+      message !== undefined && (message.type === "propose" || core.mayStepDuringSync(message));
     for (let next = this.#inbox.peek(); mayRoute(next); next = this.#inbox.peek()) {
       this.#inbox.shift();
       this.routeMessage(next);

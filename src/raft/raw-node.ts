@@ -8,7 +8,7 @@ import { type ProposedEntry, propose, sendWaitingReads, standAside } from "./lea
 import { isMember } from "./membership.ts";
 import type { Message } from "./message.ts";
 import { Raft } from "./raft.ts";
-import type { AppendReady, LightReady, Ready, SideReady, SoftState } from "./ready.ts";
+import type { AppendReady, LightReady, Ready, DuringSyncReady, SoftState } from "./ready.ts";
 import { ignored, type ProposeResult, STEPPED, type StepResult } from "./results.ts";
 import { describeStatus, type RaftStatus } from "./status.ts";
 import { appliedTo, persisted, startCampaign, step, tick } from "./step.ts";
@@ -105,8 +105,8 @@ const TERMLESS_TYPES: ReadonlySet<Message["type"]> = new Set(["propose", "readIn
  *   advanceAppend(ready) -> apply committedEntries of both, send the light ready's messages ->
  *   advanceApply()
  *
- * One Ready is outstanding at a time. `readyToAppend` and `readyBeside` are an addition, which lets
- * the host go on while the log is being synced.
+ * One Ready is outstanding at a time. `readyToAppend` and `readyDuringSync` are an addition, which
+ * lets the host go on while the log is being synced.
  */
 export class RawNode {
   readonly #raft: Raft;
@@ -354,8 +354,9 @@ export class RawNode {
 
   /**
    * Takes the place of `ready` if all that has to be stored is commands at the end of the log, and
-   * otherwise returns null. Until `advanceAppend`, the host may then step what `mayStepBeside`
-   * allows, and call `readyBeside`. `docs/decisions/syncs.md` argues why each condition is needed.
+   * otherwise returns null. Until `advanceAppend`, the host may then step what `mayStepDuringSync`
+   * allows, and call `readyDuringSync`. `docs/decisions/syncs.md` argues why each condition is
+   * needed.
    */
   readyToAppend(): AppendReady | null {
     assert(this.#outstanding === null, "Ready {} is still outstanding", this.#readyNumber);
@@ -395,7 +396,7 @@ export class RawNode {
   }
 
   /** Returns true if this message can change neither the term, nor the vote, nor the role. */
-  mayStepBeside({ type, term }: Message): boolean {
+  mayStepDuringSync({ type, term }: Message): boolean {
     return STEADY_TYPES.has(type) && (term === 0 || term === this.#raft.term);
   }
 
@@ -403,7 +404,7 @@ export class RawNode {
    * Returns the work that needs nothing from the outstanding AppendReady. Committed entries are
    * only included if the host `applies` them now.
    */
-  readyBeside({ applies }: { readonly applies: boolean }): SideReady {
+  readyDuringSync({ applies }: { readonly applies: boolean }): DuringSyncReady {
     const raft = this.#raft;
     const { log } = raft;
     this.#prepare();

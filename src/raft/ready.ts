@@ -95,7 +95,7 @@ export interface AppendReady {
 }
 
 /** The work that is possible while an AppendReady is being synced. */
-export interface SideReady {
+export interface DuringSyncReady {
   readonly messages: readonly Message[];
   readonly readStates: readonly ReadState[];
   /** These entries were durable on this node before the sync began. */

@@ -202,7 +202,9 @@ export class MemoryStorage implements Storage {
       const rows = this.#image.rows.written(operations.stateWrites);
       this.#crashPoint("before-apply");
       const [image, sync] = [{ ...this.#image, state, rows }, operations.confState !== null];
-      await (this.#latch.isAppending ? this.#applyBeside(image, sync) : this.#commit(image, sync));
+      await (this.#latch.isAppending
+        ? this.#applyDuringSync(image, sync)
+        : this.#commit(image, sync));
       this.#crashPoint("after-apply");
     });
   }
@@ -347,7 +349,7 @@ export class MemoryStorage implements Storage {
     }
   }
 
-  async #applyBeside(image: MemoryImage, sync: boolean): Promise<void> {
+  async #applyDuringSync(image: MemoryImage, sync: boolean): Promise<void> {
     await this.#latch.run(() => this.#beforeWrite({ sync }));
     this.#image = { ...withLogOf(this.#image, image), staged: this.#image.staged };
     this.#disk.write(this.#image, { sync });

@@ -33,8 +33,8 @@ function beginSync(node: TestNode): void {
   expect(node.raw.readyToAppend()).not.toBeNull();
 }
 
-function appliedBeside(node: TestNode, applies: boolean): readonly number[] {
-  return node.raw.readyBeside({ applies }).committedEntries.map(({ index }) => index);
+function appliedDuringSync(node: TestNode, applies: boolean): readonly number[] {
+  return node.raw.readyDuringSync({ applies }).committedEntries.map(({ index }) => index);
 }
 
 describe("a node that is stepped while its log is synced", () => {
@@ -72,9 +72,9 @@ describe("a node that is stepped while its log is synced", () => {
   it("takes only messages that can change neither its term nor its vote", () => {
     const { raw } = followerWith(entry(2, 1));
 
-    expect(raw.mayStepBeside(heartbeat({ term: 2 }))).toBe(true);
-    expect(raw.mayStepBeside(heartbeat({ term: 3 }))).toBe(false);
-    expect(raw.mayStepBeside(voteRequest({ term: 2 }))).toBe(false);
+    expect(raw.mayStepDuringSync(heartbeat({ term: 2 }))).toBe(true);
+    expect(raw.mayStepDuringSync(heartbeat({ term: 3 }))).toBe(false);
+    expect(raw.mayStepDuringSync(voteRequest({ term: 2 }))).toBe(false);
   });
 
   it("applies only stored entries, and only when its host asks for them", () => {
@@ -82,8 +82,8 @@ describe("a node that is stepped while its log is synced", () => {
     beginSync(node);
     node.raw.step(heartbeat({ term: 2, commit: 2 }));
 
-    expect(appliedBeside(node, false)).toEqual([]);
-    expect(appliedBeside(node, true)).toEqual([1]);
+    expect(appliedDuringSync(node, false)).toEqual([]);
+    expect(appliedDuringSync(node, true)).toEqual([1]);
   });
 
   it("applies nothing from a change of membership on", () => {
@@ -91,8 +91,8 @@ describe("a node that is stepped while its log is synced", () => {
     beginSync(node);
     node.raw.step(heartbeat({ term: 2, commit: 3 }));
 
-    expect(appliedBeside(node, true)).toEqual([1]);
-    expect(appliedBeside(node, true)).toEqual([]);
+    expect(appliedDuringSync(node, true)).toEqual([1]);
+    expect(appliedDuringSync(node, true)).toEqual([]);
   });
 
   it("commits nothing as the leader before its own sync ends, even with a majority", () => {

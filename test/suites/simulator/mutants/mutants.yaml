@@ -564,13 +564,13 @@ mutants:
         before: |-
           const writing = this.#process(output);
               const isOverlapped = writing !== null && output.kind === "append";
-              return andThen(isOverlapped ? this.#workBeside(writing) : writing, () => {
+              return andThen(isOverlapped ? this.#workDuringSync(writing) : writing, () => {
                 const light = core.advanceAppend();
         after: |-
           const light = core.advanceAppend();
               this.#dependencies.processor.sendImmediateMessages(light);
               const writing = this.#process(output);
-              return andThen(writing !== null && light.number < 0 ? this.#workBeside(writing) : writing, () => {
+              return andThen(writing !== null && light.number < 0 ? this.#workDuringSync(writing) : writing, () => {
       - file: src/core/output-processor.ts
         before: |-
           isSettled && output.term <= this.#durableTerm,

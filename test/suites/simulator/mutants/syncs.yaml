@@ -129,6 +129,6 @@ mutants:
     edits:
       - file: src/messaging/message-router.ts
         before: |-
-          this.turnMs < this.#besideMsMax
+          this.turnMs < this.#duringSyncMsMax
         after: |-
-          this.#besideMsMax > 0
+          this.#duringSyncMsMax > 0
