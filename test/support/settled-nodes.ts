@@ -3,7 +3,7 @@ import {
   type AdminApi,
   type AdminTarget,
   type NodeStatus,
-} from "../../src/operator/facts/admin-client.ts";
+} from "../../src/operator/admin/admin-client.ts";
 import { peerAddress, podName } from "../../src/operator/crd/names.ts";
 
 const ADDRESS = /^(?<pod>[^.]+)-(?<ordinal>\d+)\.[^.]+\.(?<namespace>[^.]+)\.svc:\d+$/;

@@ -3,8 +3,8 @@ import { parseHostPort } from "../../utils/host-port.ts";
 import type { Credentials } from "../../tls/certificate-folder.ts";
 import type { ChannelSecurity } from "../../grpc/unary-client.ts";
 import { secureContextOf } from "../../tls/secure-socket.ts";
-import { AdminError } from "./admin-client.ts";
-import type { AdminApi, NodeStatus, StatusCallOptions } from "./admin-client.ts";
+import { AdminError } from "../admin/admin-client.ts";
+import type { AdminApi, NodeStatus, StatusCallOptions } from "../admin/admin-client.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { PodObservation } from "./host.ts";
 

@@ -1,7 +1,7 @@
 import { type ClusterKey, keyText } from "../crd/names.ts";
-import { AdminError } from "../facts/admin-client.ts";
+import { AdminError } from "../admin/admin-client.ts";
 import type { UndeclaredUsersQuestion } from "../facts/ask.ts";
-import type { UserAdminClient } from "../facts/user-admin.ts";
+import type { UserAdminClient } from "../admin/user-admin.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { usersLeader } from "../users/look-at-user.ts";
 import { userNameOf } from "../users/raft-user.ts";

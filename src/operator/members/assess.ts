@@ -1,5 +1,5 @@
 import type { MemberStatus } from "../crd/api-types.ts";
-import type { NodeMember } from "../facts/admin-client.ts";
+import type { NodeMember } from "../admin/admin-client.ts";
 import type { PodObservation } from "../facts/host.ts";
 import { assignedPods, identify, leaderOf } from "./identity.ts";
 import type { AssignedPod, Identity } from "./identity.ts";
@@ -9,8 +9,8 @@ import {
   machineFaultTolerance,
   silentMachineSentence,
 } from "../facts/placement.ts";
-import type { NodeIntegrity } from "../facts/node-integrity.ts";
-import { whyNotKeepingUp } from "../facts/shortfall.ts";
+import type { NodeIntegrity } from "../admin/node-integrity.ts";
+import { whyNotKeepingUp } from "../admin/shortfall.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { podName } from "../crd/names.ts";
 

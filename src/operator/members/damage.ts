@@ -1,6 +1,6 @@
 import type { ClusterObservation } from "../facts/ask.ts";
-import type { NodeComparison, NodeDamage } from "../facts/node-integrity.ts";
-import { describeWriteDifference } from "../facts/node-machine.ts";
+import type { NodeComparison, NodeDamage } from "../admin/node-integrity.ts";
+import { describeWriteDifference } from "../admin/node-machine.ts";
 import type { MemberStatus } from "../crd/api-types.ts";
 import { type AssignedPod, assignedPods } from "./identity.ts";
 

@@ -1,6 +1,6 @@
 import type { RemoveMemberOperation, ScrubRequest } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
-import type { NodeScrub } from "../facts/node-integrity.ts";
+import type { NodeScrub } from "../admin/node-integrity.ts";
 import { overduePodSentence } from "../facts/overdue-pod.ts";
 import { actIn, blockedBy, type MembershipDecision, waitIn } from "./decision.ts";
 import { deleteVolume, waitingForVolume } from "./delete-volume.ts";

@@ -2,7 +2,7 @@ import { MEMBERS_MAX } from "../crd/api-types.ts";
 import type { BootstrapOperation, RaftClusterStatus } from "../crd/api-types.ts";
 import { activeRestore } from "../crd/restore.ts";
 import { isAbandoned } from "../facts/abandoned-clusters.ts";
-import type { AssignedNodeStatus } from "../facts/admin-client.ts";
+import type { AssignedNodeStatus } from "../admin/admin-client.ts";
 import type { PodObservation } from "../facts/host.ts";
 import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
 

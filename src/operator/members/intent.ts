@@ -5,7 +5,7 @@ import type {
   JoinCall,
   RemoveNodeCall,
   TransferLeadershipCall,
-} from "../facts/admin-client.ts";
+} from "../admin/admin-client.ts";
 import type { AbandonedStatus } from "../crd/api-types.ts";
 
 /** How to reach a pod's node. */

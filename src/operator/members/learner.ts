@@ -1,4 +1,4 @@
-import type { AssignedNodeStatus } from "../facts/admin-client.ts";
+import type { AssignedNodeStatus } from "../admin/admin-client.ts";
 import type { AddMemberOperation, ReplaceMemberOperation } from "../crd/api-types.ts";
 import type { PodObservation } from "../facts/host.ts";
 import { actIn, blockedBy, waitIn } from "./decision.ts";

@@ -9,7 +9,7 @@ import type {
   ClusterEvent,
 } from "../crd/api-types.ts";
 import { MEMBERS_MAX } from "../crd/api-types.ts";
-import type { AssignedNodeStatus, NodeMember, NodeStatus } from "../facts/admin-client.ts";
+import type { AssignedNodeStatus, NodeMember, NodeStatus } from "../admin/admin-client.ts";
 import { assess, isHealthy, isSelf } from "./assess.ts";
 import type { Assessment } from "./assess.ts";
 import type { PodObservation, VolumeObservation, Zones } from "../facts/host.ts";
@@ -18,7 +18,7 @@ import type { AssignedPod } from "./identity.ts";
 import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
 import { overduePodSentence } from "../facts/overdue-pod.ts";
 import { podName } from "../crd/names.ts";
-import type { NodeDamage } from "../facts/node-integrity.ts";
+import type { NodeDamage } from "../admin/node-integrity.ts";
 import type { EventReason } from "../crd/reasons.ts";
 import { type ReplaceRequest, replaceRequestOf } from "../crd/replace-request.ts";
 import { differenceSentence, writeDifferenceSentence } from "./damage.ts";

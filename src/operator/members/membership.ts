@@ -16,7 +16,8 @@ import { whyExtraMemberStays } from "./spread.ts";
 
 /**
  * Decides the next step of changing the members. Only one membership change runs at a time: the
- * current one is completed or undone before another begins.
+ * current one is completed or undone before another begins. A step that adds, promotes or removes a
+ * member is a call to the leader, which proposes it as a Raft ConfChange.
  */
 export function decideMembership(facts: PlanFacts): MembershipDecision {
   const { view } = facts;

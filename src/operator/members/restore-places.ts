@@ -1,7 +1,7 @@
 import type { RestoreStatus } from "../crd/api-types.ts";
 import { podName } from "../crd/names.ts";
 import { isAbandoned } from "../facts/abandoned-clusters.ts";
-import type { NodeStatus } from "../facts/admin-client.ts";
+import type { NodeStatus } from "../admin/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { isStoppedByDamage } from "./damage.ts";
 import { abandonedOrdinals, rangeOf } from "./ordinals.ts";

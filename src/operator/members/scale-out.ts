@@ -1,5 +1,5 @@
 import { assert } from "../../utils/assert.ts";
-import type { AssignedNodeStatus } from "../facts/admin-client.ts";
+import type { AssignedNodeStatus } from "../admin/admin-client.ts";
 import type { AddMemberOperation } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { quantityValue } from "../crd/schema.ts";

@@ -2,7 +2,7 @@ import type { AbandonedStatus, RaftClusterStatus, RecoveryStatus } from "../crd/
 import { RECOVER_FROM } from "../crd/api-types.ts";
 import { parseRecoverFrom } from "../crd/recovery-request.ts";
 import { isAbandoned, isWronglyAbandoned } from "../facts/abandoned-clusters.ts";
-import type { RecoverCall } from "../facts/admin-client.ts";
+import type { RecoverCall } from "../admin/admin-client.ts";
 import type { PodRemoval } from "../facts/host.ts";
 import { isStoppedByDamage } from "../members/damage.ts";
 import { type AssignedPod, assignedPods, leaderOf } from "../members/identity.ts";

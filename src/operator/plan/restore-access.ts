@@ -7,9 +7,9 @@
 import type { RestoreAccessStatus, RestoreStatus } from "../crd/api-types.ts";
 import { isBackupOf } from "../crd/restore.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
-import type { NodeStatus } from "../facts/admin-client.ts";
+import type { NodeStatus } from "../admin/admin-client.ts";
 import type { PodObservation } from "../facts/host.ts";
-import type { NodeCarriedAccess } from "../facts/node-access.ts";
+import type { NodeCarriedAccess } from "../admin/node-access.ts";
 import { type AssignedPod, leaderOf } from "../members/identity.ts";
 import type { RestoreDecision, RestoreFacts } from "./restore-decision.ts";
 

@@ -1,7 +1,7 @@
 import type { RaftClusterStatus, ClusterEvent, RestoreStatus } from "../crd/api-types.ts";
-import type { BootstrapCall, RecoverCall } from "../facts/admin-client.ts";
+import type { BootstrapCall, RecoverCall } from "../admin/admin-client.ts";
 import type { PodCounting, PodRemoval } from "../facts/host.ts";
-import type { AccessChoices } from "../facts/node-access.ts";
+import type { AccessChoices } from "../admin/node-access.ts";
 import type { FillOrder } from "../facts/restore-host.ts";
 import type {
   DeleteVolumeStep,

@@ -1,7 +1,7 @@
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { assertNever } from "../../utils/assert.ts";
-import type { AdminApi, AdminCallOptions, AdminTarget } from "../facts/admin-client.ts";
-import { AdminError } from "../facts/admin-client.ts";
+import type { AdminApi, AdminCallOptions, AdminTarget } from "../admin/admin-client.ts";
+import { AdminError } from "../admin/admin-client.ts";
 import type { RaftCluster, ClusterEvent } from "../crd/api-types.ts";
 import type { Host } from "../facts/host.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
@@ -270,6 +270,7 @@ async function targetOf(
   return { address: adminAddress, token, ...(security === undefined ? {} : { security }) };
 }
 
+/** Asks the leader to propose a ConfChange, or to transfer its leadership. */
 async function callLeader(
   step: LeaderStep,
   { host, admin }: ActDependencies,

@@ -1,4 +1,4 @@
-import { type AdminApi, type AdminCallOptions, AdminError } from "../facts/admin-client.ts";
+import { type AdminApi, type AdminCallOptions, AdminError } from "../admin/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { planAuthMode, planDefaultLimits } from "../verdicts/auth-mode.ts";
 import type { PodObservation } from "../facts/host.ts";

@@ -1,6 +1,6 @@
 import type { Clock } from "../../utils/clock.ts";
-import { AdminError } from "../facts/admin-client.ts";
-import type { AdminConnection, AdminTarget, AssignedNodeStatus } from "../facts/admin-client.ts";
+import { AdminError } from "../admin/admin-client.ts";
+import type { AdminConnection, AdminTarget, AssignedNodeStatus } from "../admin/admin-client.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
 import { pause } from "../../utils/pause.ts";
 

@@ -1,4 +1,4 @@
-import type { AdminApi } from "../facts/admin-client.ts";
+import type { AdminApi } from "../admin/admin-client.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { RulesOutcome } from "../crd/tenant-rules.ts";
 import type { UndeclaredUsersQuestion } from "../facts/ask.ts";

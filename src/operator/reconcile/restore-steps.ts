@@ -1,7 +1,7 @@
 import { assert, assertNever } from "../../utils/assert.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { activeRestore } from "../crd/restore.ts";
-import type { AdminApi, AdminCallOptions, AdminTarget } from "../facts/admin-client.ts";
+import type { AdminApi, AdminCallOptions, AdminTarget } from "../admin/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { RestoreHost } from "../facts/restore-host.ts";
 import type { CarryAccessStep, RestoreHostStep } from "../plan/step.ts";

@@ -1,4 +1,4 @@
-import { AdminError } from "../facts/admin-client.ts";
+import { AdminError } from "../admin/admin-client.ts";
 import type { ActingStep } from "./crash-points.ts";
 import { HostError } from "../crd/host-error.ts";
 import type { WorkloadObservation } from "../facts/host.ts";

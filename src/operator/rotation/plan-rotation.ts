@@ -7,7 +7,7 @@ import type { RotationStatus } from "../crd/api-types.ts";
 import { tlsSecretName, usersSecretName } from "../crd/names.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { type RotationRequest, whyNotRotatable } from "../crd/rotation.ts";
-import type { NodeStatus } from "../facts/admin-client.ts";
+import type { NodeStatus } from "../admin/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { NewCredentials } from "./new-credentials.ts";
 import type { UserProgress } from "./rotation-host.ts";

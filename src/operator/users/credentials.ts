@@ -13,7 +13,7 @@ import {
 import { isValidFor } from "../cluster-certificates/user-certificates.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
-import type { StoredUser } from "../facts/user-admin.ts";
+import type { StoredUser } from "../admin/user-admin.ts";
 import {
   type CredentialsRecord,
   type RaftUser,

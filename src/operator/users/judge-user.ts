@@ -8,7 +8,7 @@ import { matchesLabels } from "../kube-runtime/selectors.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { CLOSED_TEXTS, type ClosedAs } from "../crd/closed-cluster.ts";
-import { AdminError } from "../facts/admin-client.ts";
+import { AdminError } from "../admin/admin-client.ts";
 import { PASSWORD_BYTES_MAX, passwordIn } from "./credentials.ts";
 import { clusterKeyOf, isGuest, keyPrefixOf, type RaftUser, secretNameOf } from "./raft-user.ts";
 import type { FoundCluster, LeaderAnswer, UserFacts } from "./user-facts.ts";

@@ -1,7 +1,7 @@
 import { HostError } from "../crd/host-error.ts";
-import { AdminError, type AdminTarget } from "../facts/admin-client.ts";
+import { AdminError, type AdminTarget } from "../admin/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import type { UserAdmin } from "../facts/user-admin.ts";
+import type { UserAdmin } from "../admin/user-admin.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import { mayHaveCopiedPassword } from "./copied-password.ts";
 import { passwordIn } from "./credentials.ts";

@@ -2,7 +2,7 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import { ruleFor } from "../crd/tenant-rules.ts";
 import { capLimits, type SpecLimits, toUserLimits } from "../crd/user-limits.ts";
-import type { ManagedUser } from "../facts/user-admin.ts";
+import type { ManagedUser } from "../admin/user-admin.ts";
 import { closureVersion } from "../crd/closed-cluster.ts";
 import {
   type CredentialsRecord,

@@ -2,7 +2,7 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import { keyText } from "../crd/names.ts";
 import { ruleFor } from "../crd/tenant-rules.ts";
 import { exceedsLimits, toUserLimits } from "../crd/user-limits.ts";
-import type { ListedTenant, UserRestriction } from "../facts/user-admin.ts";
+import type { ListedTenant, UserRestriction } from "../admin/user-admin.ts";
 import { tenantAt } from "./raft-user.ts";
 
 export type RuleStep = { readonly tenant: string } & (

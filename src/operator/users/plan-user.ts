@@ -6,7 +6,7 @@ import { COPY_WAIT_TEXT, mayBeIncomplete, originalOf } from "../crd/record.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { rotationForUsers } from "../crd/rotation.ts";
 import { ownersEntry } from "../crd/tenant-rules.ts";
-import type { ManagedUser } from "../facts/user-admin.ts";
+import type { ManagedUser } from "../admin/user-admin.ts";
 import {
   certificateLifeMs,
   keptCertificate,

@@ -7,9 +7,9 @@ import {
   type RulesOutcome,
   rulesVersion,
 } from "../crd/tenant-rules.ts";
-import { AdminError, type AdminTarget } from "../facts/admin-client.ts";
+import { AdminError, type AdminTarget } from "../admin/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import type { ListedTenant, UserAdmin } from "../facts/user-admin.ts";
+import type { ListedTenant, UserAdmin } from "../admin/user-admin.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import { refusalOf } from "./judge-user.ts";

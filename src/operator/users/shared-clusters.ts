@@ -2,7 +2,7 @@ import { credentialsOf } from "../../tls/certificate-folder.ts";
 import type { CertificateStore } from "../cluster-certificates/certificate-store.ts";
 import { HostError } from "../crd/host-error.ts";
 import { type ClusterKey, keyText, usersSecretName } from "../crd/names.ts";
-import type { AdminApi } from "../facts/admin-client.ts";
+import type { AdminApi } from "../admin/admin-client.ts";
 import { ask } from "../facts/ask.ts";
 import type { ClusterOfUser, FoundCluster } from "./user-facts.ts";
 import type { UserHost } from "./user-host.ts";

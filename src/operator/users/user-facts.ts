@@ -1,7 +1,7 @@
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
-import type { AdminTarget } from "../facts/admin-client.ts";
+import type { AdminTarget } from "../admin/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import type { StoredUser } from "../facts/user-admin.ts";
+import type { StoredUser } from "../admin/user-admin.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import type { UserObservation } from "./user-host.ts";
 

@@ -1,6 +1,6 @@
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
-import type { AdminTarget } from "../facts/admin-client.ts";
-import type { ManagedUser, UserRestriction } from "../facts/user-admin.ts";
+import type { AdminTarget } from "../admin/admin-client.ts";
+import type { ManagedUser, UserRestriction } from "../admin/user-admin.ts";
 import type { UserVerdict } from "./judge-user.ts";
 import type { RaftUserStatus } from "./raft-user.ts";
 import type { UserSecret } from "./user-host.ts";

@@ -4,7 +4,7 @@ import type { AuthMode, AuthStatus } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { toUserLimits, type UserLimits } from "../crd/user-limits.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import type { AnonymousCall, NodeAuth } from "../facts/node-auth.ts";
+import type { AnonymousCall, NodeAuth } from "../admin/node-auth.ts";
 import { type AssignedPod, assignedPods, leaderOf } from "../members/identity.ts";
 import { closedNow } from "./closed.ts";
 import {

@@ -2,8 +2,8 @@ import { Buffer } from "node:buffer";
 import { oneLine } from "../../utils/one-line.ts";
 import { escapeControls } from "../../utils/printable.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import type { NodeDamage } from "../facts/node-integrity.ts";
-import { WRITES_ADVICE } from "../facts/node-machine.ts";
+import type { NodeDamage } from "../admin/node-integrity.ts";
+import { WRITES_ADVICE } from "../admin/node-machine.ts";
 import {
   answerOf,
   type DamagedMember,

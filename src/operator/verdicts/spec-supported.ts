@@ -1,5 +1,5 @@
 import { hasCustomMachine, whyUnsupported } from "../crd/custom-machine.ts";
-import type { AssignedNodeStatus } from "../facts/admin-client.ts";
+import type { AssignedNodeStatus } from "../admin/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import { no, type VerdictOf, yes } from "./verdict.ts";

@@ -7,7 +7,7 @@ import {
   type NodeComparison,
   type NodeIntegrity,
   type NodeScrub,
-} from "../../../src/operator/facts/node-integrity.ts";
+} from "../../../src/operator/admin/node-integrity.ts";
 import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 import type { RaftCluster } from "../../support/raft-cluster.ts";

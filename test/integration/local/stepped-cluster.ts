@@ -8,7 +8,7 @@ import {
   AdminError,
   type AdminTarget,
   type NodeStatus,
-} from "../../../src/operator/facts/admin-client.ts";
+} from "../../../src/operator/admin/admin-client.ts";
 import { ClusterReconciler } from "../../../src/operator/reconcile/cluster-reconciler.ts";
 import { HostError } from "../../../src/operator/crd/host-error.ts";
 import {

@@ -9,7 +9,7 @@ import {
   clientEndpoints,
 } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
 import { askNodes } from "../../../src/cli/raftctl/status/node-answers.ts";
-import type { NodeTls } from "../../../src/operator/facts/admin-client.ts";
+import type { NodeTls } from "../../../src/operator/admin/admin-client.ts";
 import { readCertificates } from "../../../src/tls/pem.ts";
 import { SystemClock } from "../../../src/utils/clock.ts";
 import { eventually } from "../../support/eventually.ts";

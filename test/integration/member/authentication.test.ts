@@ -6,7 +6,7 @@ import { raft } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { openChannel } from "../../../src/grpc/unary-client.ts";
 import { connect, type Member, type StampedRowRules, startMember } from "../../../src/index.ts";
-import { AdminClient } from "../../../src/operator/facts/admin-client.ts";
+import { AdminClient } from "../../../src/operator/admin/admin-client.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freePort } from "../../support/free-port.ts";
 import { TestCa, writeCertificates } from "../../support/test-certificates.ts";

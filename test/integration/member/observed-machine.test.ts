@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { CHECKS, CLIENT, ROWS } from "../../../src/gen/methods.ts";
 import { connect } from "../../../src/index.ts";
-import { AdminClient, type AdminTarget, call } from "../../../src/operator/facts/admin-client.ts";
+import { AdminClient, type AdminTarget, call } from "../../../src/operator/admin/admin-client.ts";
 import { eventually } from "../../support/eventually.ts";
 import { pageText } from "../../support/fetch-page.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";

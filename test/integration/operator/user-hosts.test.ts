@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AUTH } from "../../../src/gen/methods.ts";
 import type { ClusterEvent } from "../../../src/operator/crd/api-types.ts";
 import { HostError } from "../../../src/operator/crd/host-error.ts";
-import { AdminError } from "../../../src/operator/facts/admin-client.ts";
+import { AdminError } from "../../../src/operator/admin/admin-client.ts";
 import { LocalStore } from "../../../src/operator/local-host/local-store.ts";
 import { LocalUsers } from "../../../src/operator/local-host/local-users.ts";
 import {

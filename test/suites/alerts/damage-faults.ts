@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { open, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { CHECKS } from "../../../src/gen/methods.ts";
-import { call } from "../../../src/operator/facts/admin-client.ts";
+import { call } from "../../../src/operator/admin/admin-client.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { closing, type Fault } from "./member-faults.ts";

@@ -1,6 +1,6 @@
 import type { UserLimits } from "../../../src/operator/crd/user-limits.ts";
-import { AdminClient } from "../../../src/operator/facts/admin-client.ts";
-import { UserAdminClient } from "../../../src/operator/facts/user-admin.ts";
+import { AdminClient } from "../../../src/operator/admin/admin-client.ts";
+import { UserAdminClient } from "../../../src/operator/admin/user-admin.ts";
 import { PATIENT_NODE, WAIT_MAX_MS } from "../../support/patience.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { SecretClient } from "../../support/secret-client.ts";

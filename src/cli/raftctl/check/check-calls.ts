@@ -1,5 +1,5 @@
 import type { CHECKS } from "../../../gen/methods.ts";
-import { AdminError, type AssignedNodeStatus, call } from "../../../operator/facts/admin-client.ts";
+import { AdminError, type AssignedNodeStatus, call } from "../../../operator/admin/admin-client.ts";
 import type { Clock } from "../../../utils/clock.ts";
 import type { NodeAnswer } from "../status/cluster-view.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { CHECKS } from "../../../gen/methods.ts";
-import type { NodeComparison } from "../../../operator/facts/node-integrity.ts";
+import type { NodeComparison } from "../../../operator/admin/node-integrity.ts";
 import { bytesText } from "../../../utils/bytes-text.ts";
 import type { NodeAnswer } from "../status/cluster-view.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { CHECKS } from "../../../gen/methods.ts";
-import type { AssignedNodeStatus } from "../../../operator/facts/admin-client.ts";
-import type { NodeIntegrity, NodeScrub } from "../../../operator/facts/node-integrity.ts";
+import type { AssignedNodeStatus } from "../../../operator/admin/admin-client.ts";
+import type { NodeIntegrity, NodeScrub } from "../../../operator/admin/node-integrity.ts";
 import { bytesText } from "../../../utils/bytes-text.ts";
 import type { NodeAnswer } from "../status/cluster-view.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";

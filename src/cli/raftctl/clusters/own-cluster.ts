@@ -1,4 +1,4 @@
-import { AdminClient, AdminError } from "../../../operator/facts/admin-client.ts";
+import { AdminClient, AdminError } from "../../../operator/admin/admin-client.ts";
 import { ADMIN_PORT } from "../../../operator/crd/names.ts";
 import { parseHostPort } from "../../../utils/host-port.ts";
 import type { AdminEndpoint } from "./local-clusters.ts";

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkMembersCanRun } from "../shell/members-check.ts";
-import { AdminClient } from "../../../operator/facts/admin-client.ts";
+import { AdminClient } from "../../../operator/admin/admin-client.ts";
 import { LocalOperator } from "../../../operator/local-operator.ts";
 import { clusterFolder } from "../../../operator/local-host/local-host.ts";
 import { signalProcess } from "../../../operator/local-host/process-identity.ts";

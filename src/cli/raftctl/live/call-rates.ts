@@ -1,4 +1,4 @@
-import type { MachineCall, NodeMachine } from "../../../operator/facts/node-machine.ts";
+import type { MachineCall, NodeMachine } from "../../../operator/admin/node-machine.ts";
 import type { LiveCall } from "./live-state.ts";
 
 const POLLS_KEPT = 10;

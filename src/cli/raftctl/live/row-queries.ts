@@ -1,6 +1,6 @@
 import { ROWS } from "../../../gen/methods.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
-import { AdminError, call } from "../../../operator/facts/admin-client.ts";
+import { AdminError, call } from "../../../operator/admin/admin-client.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 import { CliError } from "../shell/cli-error.ts";

@@ -2,7 +2,7 @@ import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
-import { AdminClient } from "../../../operator/facts/admin-client.ts";
+import { AdminClient } from "../../../operator/admin/admin-client.ts";
 import {
   clusterFolder,
   hasVolumes,

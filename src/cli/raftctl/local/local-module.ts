@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
-import type { NodeMachine } from "../../../operator/facts/node-machine.ts";
+import type { NodeMachine } from "../../../operator/admin/node-machine.ts";
 import type { StartedModule } from "../../../operator/local-host/local-store.ts";
 import { hashIfReadable, isRollingOutModule } from "../../../operator/local-host/module-rollout.ts";
 import { isRunning } from "../../../operator/local-host/process-identity.ts";

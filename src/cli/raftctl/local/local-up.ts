@@ -1,6 +1,6 @@
 import { checkMembersCanRun } from "../shell/members-check.ts";
 import type { ClusterEvent } from "../../../operator/crd/api-types.ts";
-import { AdminClient } from "../../../operator/facts/admin-client.ts";
+import { AdminClient } from "../../../operator/admin/admin-client.ts";
 import { OPERATOR_CRASH_POINTS } from "../../../operator/reconcile/crash-points.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
 import { clusterFolder, runLock } from "../../../operator/local-host/local-host.ts";

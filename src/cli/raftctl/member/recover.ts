@@ -1,4 +1,4 @@
-import type { AssignedNodeStatus } from "../../../operator/facts/admin-client.ts";
+import type { AssignedNodeStatus } from "../../../operator/admin/admin-client.ts";
 import { type RaftCluster, RECOVER_FROM } from "../../../operator/crd/api-types.ts";
 import { LOST_REVISIONS } from "../../../model/raised-revision.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";

@@ -2,7 +2,7 @@ import { ROWS } from "../../../gen/methods.ts";
 import type { raft } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { type ClientMethod, isCallError } from "../../../grpc/unary-client.ts";
-import { AdminError, call } from "../../../operator/facts/admin-client.ts";
+import { AdminError, call } from "../../../operator/admin/admin-client.ts";
 import { valueAt } from "../../../utils/json.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";

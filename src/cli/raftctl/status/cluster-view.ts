@@ -1,5 +1,5 @@
-import type { AssignedNodeStatus, NodeStatus } from "../../../operator/facts/admin-client.ts";
-import { whyNotKeepingUp } from "../../../operator/facts/shortfall.ts";
+import type { AssignedNodeStatus, NodeStatus } from "../../../operator/admin/admin-client.ts";
+import { whyNotKeepingUp } from "../../../operator/admin/shortfall.ts";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import { activeRestore } from "../../../operator/crd/restore.ts";
 import { isGone } from "../../../operator/reconcile/other-operator.ts";

@@ -1,5 +1,5 @@
 /** Reads the indexes and the calls of a definition from a member's metrics. */
-import type { MachineCall, MachineIndex } from "../../../operator/facts/node-machine.ts";
+import type { MachineCall, MachineIndex } from "../../../operator/admin/node-machine.ts";
 
 type Gauges = ReadonlyMap<string, number>;
 

@@ -2,7 +2,7 @@ import type {
   NodeComparison,
   NodeDamage,
   NodeIntegrity,
-} from "../../../operator/facts/node-integrity.ts";
+} from "../../../operator/admin/node-integrity.ts";
 
 /**
  * What a member knows about the integrity of its data, as `--json` prints it. Times are RFC 3339.

@@ -3,7 +3,7 @@ import {
   type MachineIndex,
   type NodeMachine,
   WRITES_ADVICE,
-} from "../../../operator/facts/node-machine.ts";
+} from "../../../operator/admin/node-machine.ts";
 import { callsOfGauges, indexesOfGauges } from "./definition-gauges.ts";
 
 const SKEW_MAX_MS = 2000;

@@ -1,4 +1,4 @@
-import type { NodeMachine } from "../../../operator/facts/node-machine.ts";
+import type { NodeMachine } from "../../../operator/admin/node-machine.ts";
 import { assertNever } from "../../../utils/assert.ts";
 import type { IntegrityView } from "./integrity-view.ts";
 

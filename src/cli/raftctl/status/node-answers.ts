@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { AdminClient, AdminError } from "../../../operator/facts/admin-client.ts";
+import { AdminClient, AdminError } from "../../../operator/admin/admin-client.ts";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import { NOT_DONE_TRAILER } from "../../../api/status.ts";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";

@@ -1,4 +1,4 @@
-import { type ListedTenant, UserAdminClient } from "../../../operator/facts/user-admin.ts";
+import { type ListedTenant, UserAdminClient } from "../../../operator/admin/user-admin.ts";
 import { bytesText } from "../../../utils/bytes-text.ts";
 import { someNames } from "../../../utils/some-names.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";

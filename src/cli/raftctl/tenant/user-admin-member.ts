@@ -2,7 +2,7 @@ import {
   type AdminCallOptions,
   AdminError,
   type AdminTarget,
-} from "../../../operator/facts/admin-client.ts";
+} from "../../../operator/admin/admin-client.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds } from "../shell/command-line.ts";

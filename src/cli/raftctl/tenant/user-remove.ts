@@ -1,5 +1,5 @@
 import { keyText } from "../../../operator/crd/names.ts";
-import { type ManagedUser, UserAdminClient } from "../../../operator/facts/user-admin.ts";
+import { type ManagedUser, UserAdminClient } from "../../../operator/admin/user-admin.ts";
 import { declaringResource } from "../../../operator/users/managed-user.ts";
 import { clusterKeyOf, toRaftUser, userNameOf } from "../../../operator/users/raft-user.ts";
 import { someNames } from "../../../utils/some-names.ts";

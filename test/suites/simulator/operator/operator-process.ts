@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
+import { AdminError } from "../../../../src/operator/admin/admin-client.ts";
 import { KubernetesRestores } from "../../../../src/operator/backup/kubernetes-restores.ts";
 import { activeRestore } from "../../../../src/operator/crd/restore.ts";
 import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-reconciler.ts";

@@ -2,7 +2,7 @@ import {
   REPLACE_MEMBER,
   replaceRequestText,
 } from "../../../../src/operator/crd/replace-request.ts";
-import type { NodeStatus } from "../../../../src/operator/facts/admin-client.ts";
+import type { NodeStatus } from "../../../../src/operator/admin/admin-client.ts";
 import type { Random } from "../../../support/random.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";

@@ -15,12 +15,12 @@ import {
   type StatusCallOptions,
   statusFrom,
   type TransferLeadershipCall,
-} from "../../../../src/operator/facts/admin-client.ts";
+} from "../../../../src/operator/admin/admin-client.ts";
 import type {
   AccessPage,
   CarryAccessCall,
   ReadAccessCall,
-} from "../../../../src/operator/facts/node-access.ts";
+} from "../../../../src/operator/admin/node-access.ts";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import type { Simulation } from "../simulation.ts";
 import { CallLost, type OperatorWire } from "./operator-wire.ts";

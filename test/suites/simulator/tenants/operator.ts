@@ -8,9 +8,9 @@ import {
   adminErrorFrom,
   type NodeStatus,
   statusFrom,
-} from "../../../../src/operator/facts/admin-client.ts";
+} from "../../../../src/operator/admin/admin-client.ts";
 import type { Look } from "../../../../src/operator/facts/look.ts";
-import { UserAdminClient } from "../../../../src/operator/facts/user-admin.ts";
+import { UserAdminClient } from "../../../../src/operator/admin/user-admin.ts";
 import { editCommand } from "../../../../src/operator/users/managed-user.ts";
 import { RulesReconciler } from "../../../../src/operator/users/rules-reconciler.ts";
 import { SharedClusters } from "../../../../src/operator/users/shared-clusters.ts";

@@ -1,7 +1,7 @@
 import { memberCertificates } from "../../../../src/operator/facts/member-certificates.ts";
 import { createHash, X509Certificate } from "node:crypto";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import type { NodeTls } from "../../../../src/operator/facts/admin-client.ts";
+import type { NodeTls } from "../../../../src/operator/admin/admin-client.ts";
 import {
   createCa,
   issueLeaf,

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type {
   AdminTarget,
   StatusCallOptions,
-} from "../../../../src/operator/facts/admin-client.ts";
+} from "../../../../src/operator/admin/admin-client.ts";
 import type { RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
 import { historyBoundsOf, holdPolicyOf } from "../../../../src/operator/crd/compaction.ts";
 import { HISTORY_REVISIONS_MAX } from "../../../../src/state-machine/kv/history-window.ts";

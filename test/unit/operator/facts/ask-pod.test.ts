@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { AdminError, type AdminApi } from "../../../../src/operator/facts/admin-client.ts";
+import { AdminError, type AdminApi } from "../../../../src/operator/admin/admin-client.ts";
 import type { RaftClusterSpec, TlsRecord } from "../../../../src/operator/crd/api-types.ts";
 import { askSecurely } from "../../../../src/operator/facts/ask-pod.ts";
 import { credentialsOf } from "../../../../src/tls/certificate-folder.ts";

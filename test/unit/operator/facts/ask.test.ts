@@ -1,8 +1,8 @@
 import { observe, SIGNAL } from "../reconcile/scaling-world.ts";
 import { look } from "../../../../src/operator/facts/look.ts";
 import { describe, expect, it } from "vitest";
-import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
-import type { AdminApi } from "../../../../src/operator/facts/admin-client.ts";
+import { AdminError } from "../../../../src/operator/admin/admin-client.ts";
+import type { AdminApi } from "../../../../src/operator/admin/admin-client.ts";
 import type { Host } from "../../../../src/operator/facts/host.ts";
 import { FakeWorld, KEY } from "../reconcile/fake-world.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
+import { AdminError } from "../../../../src/operator/admin/admin-client.ts";
 import { assess } from "../../../../src/operator/members/assess.ts";
 import { KEY } from "./fake-world.ts";
 import { startCluster, observe } from "./scaling-world.ts";

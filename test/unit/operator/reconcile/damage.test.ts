@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { NodeComparison, NodeDamage } from "../../../../src/operator/facts/node-integrity.ts";
+import type { NodeComparison, NodeDamage } from "../../../../src/operator/admin/node-integrity.ts";
 import { sized } from "../../../support/test-size.ts";
 import type { FakeWorld } from "./fake-world.ts";
 import {

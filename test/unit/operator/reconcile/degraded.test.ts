@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { DEGRADED_REASONS, type DegradedReason } from "../../../../src/operator/crd/reasons.ts";
 import { HostError } from "../../../../src/operator/crd/host-error.ts";
-import type { NodeDamage } from "../../../../src/operator/facts/node-integrity.ts";
+import type { NodeDamage } from "../../../../src/operator/admin/node-integrity.ts";
 import { FakeWorld, KEY } from "./fake-world.ts";
 import { look, makeReconciler, settle, SIGNAL, startCluster } from "./scaling-world.ts";
 

@@ -1,11 +1,11 @@
-import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
+import { AdminError } from "../../../../src/operator/admin/admin-client.ts";
 import type {
   AddLearnerNodeCall,
   AddNodeCall,
   NodeMember,
   RemoveNodeCall,
-} from "../../../../src/operator/facts/admin-client.ts";
-import type { Shortfall } from "../../../../src/operator/facts/shortfall.ts";
+} from "../../../../src/operator/admin/admin-client.ts";
+import type { Shortfall } from "../../../../src/operator/admin/shortfall.ts";
 
 export interface FakeMember {
   nodeId: number;

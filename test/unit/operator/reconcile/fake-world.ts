@@ -1,6 +1,6 @@
 import type { HistoryBounds } from "../../../../src/operator/crd/compaction.ts";
 import { MemoryCertificates } from "../../../support/memory-certificates.ts";
-import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
+import { AdminError } from "../../../../src/operator/admin/admin-client.ts";
 import type {
   AddLearnerNodeCall,
   AddNodeCall,
@@ -15,10 +15,10 @@ import type {
   SetAuthModeCall,
   StatusCallOptions,
   TransferLeadershipCall,
-} from "../../../../src/operator/facts/admin-client.ts";
+} from "../../../../src/operator/admin/admin-client.ts";
 import type { UserLimits } from "../../../../src/operator/crd/user-limits.ts";
-import type { NodeIntegrity } from "../../../../src/operator/facts/node-integrity.ts";
-import type { NodeAuth } from "../../../../src/operator/facts/node-auth.ts";
+import type { NodeIntegrity } from "../../../../src/operator/admin/node-integrity.ts";
+import type { NodeAuth } from "../../../../src/operator/admin/node-auth.ts";
 import { FINALIZER, isSuspended } from "../../../../src/operator/crd/api-types.ts";
 import type {
   RaftCluster,

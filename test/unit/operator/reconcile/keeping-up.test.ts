@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Shortfall } from "../../../../src/operator/facts/shortfall.ts";
+import type { Shortfall } from "../../../../src/operator/admin/shortfall.ts";
 import type { FakeWorld } from "./fake-world.ts";
 import { expectReady, reasons, scale, settle, startCluster, uids } from "./scaling-world.ts";
 

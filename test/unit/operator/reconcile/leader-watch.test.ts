@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
+import { AdminError } from "../../../../src/operator/admin/admin-client.ts";
 import type {
   AdminConnection,
   AssignedNodeStatus,
   NodeStatus,
-} from "../../../../src/operator/facts/admin-client.ts";
+} from "../../../../src/operator/admin/admin-client.ts";
 import {
   LEADER_WATCH_DEFAULTS,
   LeaderWatch,

@@ -8,7 +8,7 @@ import {
   type JoinCall,
   type NodeStatus,
   type SetAuthModeCall,
-} from "../../../../src/operator/facts/admin-client.ts";
+} from "../../../../src/operator/admin/admin-client.ts";
 import { FakeWorld, makeSpec } from "./fake-world.ts";
 import { look, scale, settle } from "./scaling-world.ts";
 

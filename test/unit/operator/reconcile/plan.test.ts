@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type {
   AssignedNodeStatus,
   NodeStatus,
-} from "../../../../src/operator/facts/admin-client.ts";
+} from "../../../../src/operator/admin/admin-client.ts";
 import { FINALIZER } from "../../../../src/operator/crd/api-types.ts";
 import type { RaftClusterSpec, RaftClusterStatus } from "../../../../src/operator/crd/api-types.ts";
 import type { PodObservation } from "../../../../src/operator/facts/host.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
-import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
+import { AdminError } from "../../../../src/operator/admin/admin-client.ts";
 import { rangeOf } from "../../../../src/operator/members/ordinals.ts";
 import { sized } from "../../../support/test-size.ts";
 import { FakeWorld, makeSpec } from "./fake-world.ts";

@@ -7,7 +7,7 @@ import type {
   PodObservation,
   WorkloadRequest,
 } from "../../../../src/operator/facts/host.ts";
-import type { AdminTarget } from "../../../../src/operator/facts/admin-client.ts";
+import type { AdminTarget } from "../../../../src/operator/admin/admin-client.ts";
 import { FakeWorld, makeSpec } from "./fake-world.ts";
 import { settle } from "./scaling-world.ts";
 

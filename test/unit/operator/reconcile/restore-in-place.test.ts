@@ -13,7 +13,7 @@ import type {
   Filling,
   RestoreHost,
 } from "../../../../src/operator/facts/restore-host.ts";
-import type { NodeCarriedAccess } from "../../../../src/operator/facts/node-access.ts";
+import type { NodeCarriedAccess } from "../../../../src/operator/admin/node-access.ts";
 import { ABANDONED_REASON } from "../../../../src/operator/facts/abandoned-clusters.ts";
 import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-reconciler.ts";
 import { ABANDONED } from "../../../../src/process/identity/recovery-refusal.ts";

@@ -1,5 +1,5 @@
 import type { Host } from "../../../../src/operator/facts/host.ts";
-import type { AdminApi } from "../../../../src/operator/facts/admin-client.ts";
+import type { AdminApi } from "../../../../src/operator/admin/admin-client.ts";
 import { ask, type ClusterObservation } from "../../../../src/operator/facts/ask.ts";
 import { look as lookAt } from "../../../../src/operator/facts/look.ts";
 import { expect } from "vitest";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { certificatesEveryMs } from "../../../../src/operator/cluster-certificates/certificate-keeper.ts";
 import type { Condition } from "../../../../src/operator/crd/api-types.ts";
-import type { NodeTls } from "../../../../src/operator/facts/admin-client.ts";
+import type { NodeTls } from "../../../../src/operator/admin/admin-client.ts";
 import type { ClusterObservation, ObservedPod } from "../../../../src/operator/facts/ask.ts";
 import { certificatesLoadedVerdict } from "../../../../src/operator/verdicts/certificates-loaded.ts";
 import { credentialsOf } from "../../../../src/tls/certificate-folder.ts";

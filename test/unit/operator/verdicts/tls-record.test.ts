@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { NodeTls } from "../../../../src/operator/facts/admin-client.ts";
+import type { NodeTls } from "../../../../src/operator/admin/admin-client.ts";
 import type { RaftClusterSpec, TlsRecord } from "../../../../src/operator/crd/api-types.ts";
 import type { ClusterObservation, ObservedPod } from "../../../../src/operator/facts/ask.ts";
 import {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { CallRates } from "../../../../../src/cli/raftctl/live/call-rates.ts";
 import { callsOfGauges } from "../../../../../src/cli/raftctl/status/definition-gauges.ts";
 import { parseGauges } from "../../../../../src/cli/raftctl/status/node-gauges.ts";
-import type { NodeMachine } from "../../../../../src/operator/facts/node-machine.ts";
+import type { NodeMachine } from "../../../../../src/operator/admin/node-machine.ts";
 import { MachineCallMetrics } from "../../../../../src/process/hosting/call-metrics.ts";
 import type { CallWatch } from "../../../../../src/state-machine/row-inspection.ts";
 import { driverIn } from "../../../state-machine/rows/checked-drivers.ts";

@@ -9,7 +9,7 @@ import type { NodeAnswer } from "../../../../../src/cli/raftctl/status/cluster-v
 import type {
   AssignedNodeStatus,
   NodeMember,
-} from "../../../../../src/operator/facts/admin-client.ts";
+} from "../../../../../src/operator/admin/admin-client.ts";
 import type { RaftCluster } from "../../../../../src/operator/crd/api-types.ts";
 
 function book(nodeId: number, given: Partial<NodeMember> = {}): NodeMember {

@@ -7,7 +7,7 @@ import {
   machineView,
 } from "../../../../../src/cli/raftctl/status/machine-view.ts";
 import { parseGauges } from "../../../../../src/cli/raftctl/status/node-gauges.ts";
-import type { NodeMachine } from "../../../../../src/operator/facts/node-machine.ts";
+import type { NodeMachine } from "../../../../../src/operator/admin/node-machine.ts";
 import { registerMachineMetrics } from "../../../../../src/process/hosting/machine-metrics.ts";
 import { member, view } from "../member-views.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { toAuthStatus } from "../../../../../src/api/auth/auth-mode.ts";
 import { authStatusOf } from "../../../../../src/api/auth/auth-status.ts";
-import { decodeAuth } from "../../../../../src/operator/facts/node-auth.ts";
+import { decodeAuth } from "../../../../../src/operator/admin/node-auth.ts";
 import { raft } from "../../../../../src/gen/proto.js";
 import { tenantLeaseId } from "../../../../../src/state-machine/kv/auth/tenants.ts";
 import {

@@ -363,8 +363,8 @@ export interface AdminApi {
     options: AdminCallOptions,
   ): Promise<void>;
   /**
-   * Adds a node as a learner. This call must go to the leader, as must `addNode`, `removeNode` and
-   * `transferLeadership`.
+   * Adds a node as a learner, with a ConfChange. This call must go to the leader, as must
+   * `addNode`, `removeNode` and `transferLeadership`.
    *
    * @throws AdminError REFUSED if the node does not lead, the configuration has changed, or the
    * change would cost the quorum.
@@ -374,7 +374,9 @@ export interface AdminApi {
     call: AddLearnerNodeCall,
     options: AdminCallOptions,
   ): Promise<void>;
+  /** Promotes a learner with a ConfChange, or with a ConfChangeV2 if it replaces a voter. */
   addNode(target: AdminTarget, call: AddNodeCall, options: AdminCallOptions): Promise<void>;
+  /** Removes a voter or a learner with a ConfChange. */
   removeNode(target: AdminTarget, call: RemoveNodeCall, options: AdminCallOptions): Promise<void>;
   /** Transfers leadership to another voter, and returns once that voter is the leader. */
   transferLeadership(

@@ -4,7 +4,7 @@ import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { raft } from "../../../../src/gen/proto.js";
-import { AdminClient } from "../../../../src/operator/facts/admin-client.ts";
+import { AdminClient } from "../../../../src/operator/admin/admin-client.ts";
 
 const SIGNAL = new AbortController().signal;
 /** Never passed by what answers, however busy the machine is. */
