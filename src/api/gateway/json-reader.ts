@@ -23,8 +23,9 @@ const SHOWN_CHARACTERS = 40;
 /**
  * Converts a JSON text to an encoded protobuf message. It accepts what protobuf's JSON format
  * allows: both spellings of a field name, numbers as strings, and both base64 alphabets. The
- * conversion in protobufjs is not used because it rounds integers above 2^53, and lease ids can be
- * larger.
+ * conversion in protobufjs is not used because it lacks our limit on the number of fields, and
+ * keeps an integer above 2^53 exact only if it is quoted. Some clients send such lease ids without
+ * quotes.
  *
  * @throws RpcError INVALID_ARGUMENT that names the field.
  */
