@@ -2,12 +2,14 @@ import { existsSync } from "node:fs";
 import { KubeConfig } from "./client-node.ts";
 import type { JsonRecord } from "../../utils/json.ts";
 import { proxyFromEnvironment } from "./kubeconfig/environment-proxy.ts";
+import { readPluginPolicy } from "./kubeconfig/kuberc.ts";
 import {
   defaultKubeconfigFiles,
   type MergedKubeconfig,
   mergeKubeconfigFiles,
   textField,
 } from "./kubeconfig/merged-files.ts";
+import { startsProgram } from "./kubeconfig/plugin-policy.ts";
 import { UserConfig } from "./kubeconfig/user-config.ts";
 import { errorText } from "../../utils/thrown.ts";
 
@@ -28,6 +30,7 @@ export interface ClusterConfig {
 /** The command-line options that override the kubeconfig, with the same meaning as in kubectl. */
 export interface ClusterChoice {
   readonly kubeconfig?: string | undefined;
+  readonly kuberc?: string | undefined;
   readonly context?: string | undefined;
   readonly user?: string | undefined;
   readonly as?: string | undefined;
@@ -96,12 +99,15 @@ function findCluster(choice: ClusterChoice, environment: NodeJS.ProcessEnv): Clu
     userName === undefined ? {} : requireEntry(merged, "user", { name: userName, shown });
   const namespace = textField(context, "namespace");
   const url = withScheme(server);
+  // Only the policy of a kuberc applies here, so a broken file need not stop users without plugins.
+  const needsKuberc = choice.kuberc !== undefined || startsProgram(user);
   const config = new UserConfig({
     context: contextName ?? "",
     namespace,
     cluster: { ...cluster, server: url },
     user: choice.as === undefined ? user : { ...user, as: choice.as },
     proxy: proxyFromEnvironment(url, environment),
+    policy: needsKuberc ? readPluginPolicy(choice.kuberc, environment) : null,
   });
   return { config, namespace: namespace ?? "default" };
 }

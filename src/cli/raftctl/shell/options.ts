@@ -315,6 +315,11 @@ const ROWS = {
     topic: "kubernetes",
     help: "the kubeconfig to use (default $KUBECONFIG, else ~/.kube/config)",
   },
+  kuberc: {
+    placeholder: "FILE",
+    topic: "kubernetes",
+    help: "the policy for credential plugins (default $KUBERC, else ~/.kube/kuberc)",
+  },
   context: { placeholder: "CONTEXT", topic: "kubernetes", help: "the kubeconfig's context to use" },
   user: { placeholder: "USER", topic: "kubernetes", help: "the kubeconfig's user to use" },
   as: { placeholder: "USER", topic: "kubernetes", help: "the Kubernetes user to impersonate" },
@@ -363,4 +368,4 @@ export function takesValue(name: OptionName): boolean {
 }
 
 /** The options that select a Kubernetes cluster and user. They mean the same as in kubectl. */
-export const KUBECTL_OPTIONS = ["kubeconfig", "context", "user", "as", "server"] as const;
+export const KUBECTL_OPTIONS = ["kubeconfig", "kuberc", "context", "user", "as", "server"] as const;

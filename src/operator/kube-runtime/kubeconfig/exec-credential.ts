@@ -36,10 +36,7 @@ export async function runCredentialPlugin(
   exec: JsonRecord,
   cluster: JsonRecord,
 ): Promise<ExecCredential> {
-  const command = textField(exec, "command");
-  if (command === undefined) {
-    throw new TypeError("the kubeconfig's user has an exec without a command");
-  }
+  const command = pluginCommand(exec);
   const isInteractive = mayAsk(exec, command);
   const request = {
     apiVersion: textField(exec, "apiVersion") ?? "client.authentication.k8s.io/v1",
@@ -59,14 +56,26 @@ export async function runCredentialPlugin(
   try {
     return parseCredential(await outputOf([command, ...args], { environment, isInteractive }));
   } catch (error) {
-    const hint = textField(exec, "installHint");
-    const isMissing = errorCode(error) === "ENOENT";
-    const problem = isMissing ? "was not found" : errorText(error);
     throw new Error(
-      `the credential plugin ${command} ${problem}${isMissing && hint !== undefined ? `: ${hint.trim()}` : ""}`,
+      errorCode(error) === "ENOENT"
+        ? missingPluginText(exec)
+        : `the credential plugin ${command} ${errorText(error)}`,
       { cause: error },
     );
   }
+}
+
+export function pluginCommand(exec: JsonRecord): string {
+  const command = textField(exec, "command");
+  if (command === undefined) {
+    throw new TypeError("the kubeconfig's user has an exec without a command");
+  }
+  return command;
+}
+
+export function missingPluginText(exec: JsonRecord): string {
+  const hint = textField(exec, "installHint");
+  return `the credential plugin ${pluginCommand(exec)} was not found${hint === undefined ? "" : `: ${hint.trim()}`}`;
 }
 
 function mayAsk(exec: JsonRecord, command: string): boolean {

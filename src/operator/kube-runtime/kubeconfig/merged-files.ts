@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { delimiter, dirname, isAbsolute, join, sep } from "node:path";
+import { delimiter, dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { parse } from "yaml";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
 import { isRecord, type JsonRecord } from "../../../utils/json.ts";
@@ -72,7 +72,7 @@ function readKubeconfigFile(file: string): MergedKubeconfig {
   if (!isRecord(content)) {
     throw new TypeError("it must be an object with clusters, users and contexts");
   }
-  const folder = dirname(file);
+  const folder = resolve(dirname(file));
   return {
     currentContext: textField(content, "current-context") ?? null,
     contexts: entriesOf(content, "context", folder),

@@ -4,6 +4,7 @@ import { isRecord, type JsonRecord } from "../../../utils/json.ts";
 
 import { type ExecCredential, runCredentialPlugin } from "./exec-credential.ts";
 import { textField } from "./merged-files.ts";
+import { type PluginPolicy, restrictUser } from "./plugin-policy.ts";
 
 export interface UserConfigEntries {
   /** The name of the kubeconfig context, which also appears in messages. */
@@ -17,6 +18,8 @@ export interface UserConfigEntries {
    * `proxy-url`.
    */
   readonly proxy: string | null;
+  /** The policy for credential plugins, or null if all of them are allowed. */
+  readonly policy: PluginPolicy | null;
 }
 
 type RequestOptions = Parameters<
@@ -41,14 +44,15 @@ export class UserConfig extends KubeConfig {
   #token: string | undefined;
 
   /**
-   * Builds the client's configuration. @throws TypeError if a kubeconfig field has the wrong type.
+   * @throws Error if a kubeconfig field has the wrong type, or if the policy forbids the plugin.
    */
-  constructor({ context, namespace, cluster, user: entry, proxy }: UserConfigEntries) {
+  constructor({ context, namespace, cluster, user: entry, proxy, policy }: UserConfigEntries) {
     super();
     const server = textField(cluster, "server") ?? "";
     const isPlaintext = /^http:/i.test(server);
     // Like kubectl, send no credentials over plain HTTP. `kubectl proxy` adds its own.
-    const user = isPlaintext ? {} : entry;
+    const sent = isPlaintext ? {} : entry;
+    const user = policy === null ? sent : restrictUser(sent, policy);
     this.#cluster = cluster;
     this.#user = user;
     this.#token = textField(user, "token");

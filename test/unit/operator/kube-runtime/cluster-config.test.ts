@@ -44,7 +44,7 @@ current-context: ${name}
 }
 
 function load(files: readonly string[], choice: ClusterChoice = {}, more = {}): ClusterConfig {
-  return loadClusterConfig(choice, { KUBECONFIG: files.join(delimiter), ...more });
+  return loadClusterConfig(choice, { KUBECONFIG: files.join(delimiter), HOME: folder, ...more });
 }
 
 async function listen(server: Server | SecureServer): Promise<string> {
