@@ -12,6 +12,7 @@ import {
   stat,
 } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { fsync } from "../utils/file-sync.ts";
 import { syncFolder } from "../utils/durable-file.ts";
 import { describeExhaustion } from "../utils/exhaustion.ts";
 import { isUnusablePath } from "../utils/missing-file.ts";
@@ -186,7 +187,7 @@ async function writeFile(path: string, pieces: AsyncIterable<Uint8Array>): Promi
       for await (const piece of pieces) {
         await file.writeFile(piece);
       }
-      await file.sync();
+      await fsync(file);
     } finally {
       await file.close();
     }

@@ -1,3 +1,4 @@
+import { fsync } from "./file-sync.ts";
 import { mkdir, open, rename, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 
@@ -36,7 +37,7 @@ export async function syncFolder(path: string): Promise<void> {
 export async function syncFile(path: string): Promise<void> {
   const handle = await open(path, "r");
   try {
-    await handle.sync();
+    await fsync(handle);
   } finally {
     await handle.close();
   }

@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { fsync } from "../../utils/file-sync.ts";
 import { parseSavedMachine, type SavedMachine } from "../../model/saved-machine.ts";
 import { BackupHash } from "../../state-machine/backup-chunks.ts";
 import { writeDurably } from "../../utils/durable-file.ts";
@@ -66,7 +67,7 @@ export async function writeOwnChunks(
       length.writeUInt32LE(chunk.length);
       await file.writeFile(Buffer.concat([length, chunk]));
     }
-    await file.sync();
+    await fsync(file);
   } finally {
     await file.close();
   }

@@ -1,5 +1,6 @@
 import { lstat, open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { fsync } from "../../utils/file-sync.ts";
 import { RocksDb } from "../../storage/rocksdb/rocksdb-binding.ts";
 import { syncFolder } from "../../utils/durable-file.ts";
 import { ConfigurationError } from "../process-outcome.ts";
@@ -29,7 +30,7 @@ export async function markUnfinished(dataDir: string): Promise<void> {
   const mark = await open(join(dataDir, MARK_FILE), "w");
   try {
     await mark.writeFile("run raftctl snapshot restore again\n");
-    await mark.sync();
+    await fsync(mark);
   } finally {
     await mark.close();
   }

@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { constants, existsSync } from "node:fs";
 import { open } from "node:fs/promises";
+import { fdatasync } from "../../utils/file-sync.ts";
 import { crc32 } from "../../utils/crc32.ts";
 import { syncFolder } from "../../utils/durable-file.ts";
 import { keptCopy } from "../../utils/bytes.ts";
@@ -278,7 +279,7 @@ export class RocksDbChecks implements StoreChecks {
         const written = await handle.write(copy, done, copy.byteLength - done, offset + done);
         done += written.bytesWritten;
       }
-      await handle.datasync();
+      await fdatasync(handle);
     }
     if (isNew) {
       await syncFolder(this.#path);

@@ -1,3 +1,4 @@
+import { fdatasync } from "../../utils/file-sync.ts";
 import { Buffer } from "node:buffer";
 import { open } from "node:fs/promises";
 
@@ -18,5 +19,5 @@ export async function rewriteDurably(path: string, offset: number): Promise<void
     }
     position += (await handle.write(piece, 0, bytesRead, position)).bytesWritten;
   }
-  await handle.datasync();
+  await fdatasync(handle);
 }

@@ -113,7 +113,7 @@ function describePlatform(): string {
 }
 
 const HOW_TO_GET_IT =
-  "It has binaries for linux-x64 with glibc 2.34 or newer, and for darwin-arm64. On those platforms, run `npm install --include=optional`. Elsewhere, use the image of this project, or compile the binding: see docs/operating/installing.md#without-a-container";
+  "It has binaries for linux-x64 with glibc 2.34 or newer, and for darwin-arm64. On those platforms, install again with optional dependencies, as in `npm install --include=optional`. Elsewhere, use the image of this project, or compile the binding: see docs/operating/installing.md#without-a-container";
 
 export async function loadBinding(importer: ImportBinding): Promise<NativeBinding> {
   let module: unknown;

@@ -1,5 +1,6 @@
 import { open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { fsync } from "../../utils/file-sync.ts";
 import { REPLACE_OR_RESTORE_ADVICE } from "../storage-errors.ts";
 import { StorageError } from "../types.ts";
 import { readWalFile, type WalFile, WalOrderError } from "./wal-file.ts";
@@ -183,13 +184,13 @@ export async function cutWriteAheadLog(path: string, hole: WalHole): Promise<voi
     for (const file of hole.laterFiles) {
       await rm(file, { force: true });
     }
-    await withFile(path, "r", (folder) => folder.sync());
+    await withFile(path, "r", fsync);
     await withFile(hole.file, "r+", async (file) => {
       // The write-ahead log is cut one byte into the incomplete write batch, and not just before
       // it. RocksDB then sees a torn write, and so still checks that the end of the log is
       // consistent with its SST files.
       await file.truncate(hole.batchOffset + 1);
-      await file.sync();
+      await fsync(file);
     });
   } catch (error) {
     throw new StorageError(

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import fs from "node:fs";
 import { copyFile, mkdir, open as openFile, readdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
@@ -48,7 +49,7 @@ describe("a start after a sync that may have failed", () => {
     const before = await readFile(file);
     await using handle = await openFile(file);
     const handles: typeof handle = Object.getPrototypeOf(handle);
-    const [writes, syncs] = [vi.spyOn(handles, "write"), vi.spyOn(handles, "datasync")];
+    const [writes, syncs] = [vi.spyOn(handles, "write"), vi.spyOn(fs, "fdatasync")];
 
     const again = await open(folder);
     const written = writes.mock.calls.map((call: readonly unknown[]) => ({

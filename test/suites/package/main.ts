@@ -14,7 +14,12 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { parseArgs } from "node:util";
-import { INSTALLERS, OTHER_PLATFORM, tryWithoutRocksDb } from "./package-managers.ts";
+import {
+  INSTALLERS,
+  OTHER_PLATFORM,
+  tryWithoutRocksDb,
+  tryWithRocksDb,
+} from "./package-managers.ts";
 import { localEnvironment } from "../../support/local-environment.ts";
 import { makeFreshClone } from "./fresh-clone.ts";
 import { Shell } from "./shell.ts";
@@ -102,6 +107,11 @@ async function tryInstallers(server: Project, archive: string): Promise<void> {
       await step(`${name}, on a machine without RocksDB`, async () => {
         await shell.run(`npm init --yes && ${installer.add}${archive}`);
         await tryWithoutRocksDb({ folder, shell }, installer, endpoint);
+      });
+      await step(`${name}, installed again with RocksDB`, async () => {
+        const usual = shellIn(folder, { ...otherPlatform, NODE_OPTIONS: "" });
+        await usual.run(`rm -rf node_modules && ${installer.add}${archive}`);
+        await tryWithRocksDb({ folder, shell: usual }, installer);
       });
     }
   } finally {

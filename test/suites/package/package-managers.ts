@@ -54,18 +54,34 @@ export async function tryWithoutRocksDb(
   assert.equal(await shell.run(`${exec} node client.mjs`), "function function function\n");
   const get = `${exec} raftctl kv get greeting --endpoints ${endpoint} --timeout 60`;
   assert.equal(await shell.run(get), "hello\n");
+  await shell.run(`${exec} raftctl snapshot save saved.snap --endpoints ${endpoint}`);
 
   writeFileSync(join(folder, "token"), "0123456789abcdef".repeat(3), { mode: 0o600 });
   const options = ["--data-dir=data", "--admin-token-file=token"];
   for (const port of ["client", "peer", "admin", "http"]) {
     options.push(`--listen-${port}=${await freeAddress()}`);
   }
-  for (const command of [`raft-node ${options.join(" ")}`, "raftctl local up --detach"]) {
+  for (const command of [
+    `raft-node ${options.join(" ")}`,
+    "raftctl local up --detach",
+    "raftctl snapshot restore saved.snap",
+  ]) {
     const { code, stdout, stderr } = await shell.ask(`${exec} ${command}`);
     assert.match(
       stdout + stderr,
       /cannot load RocksDB: .*--include=optional.*compile the binding/s,
     );
     assert.equal(code, 78, command);
+  }
+}
+
+/** Restores the backup of `tryWithoutRocksDb`, and runs a member on it. */
+export async function tryWithRocksDb({ shell }: Project, { exec }: Installer): Promise<void> {
+  try {
+    await shell.run(`${exec} raftctl snapshot restore saved.snap`);
+    await shell.run(`${exec} raftctl local up --replicas 1 --detach --timeout 600`);
+    assert.equal(await shell.run(`${exec} raftctl kv get greeting --timeout 60`), "hello\n");
+  } finally {
+    await shell.ask(`${exec} raftctl local stop`);
   }
 }

@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { checkMembersCanRun } from "../shell/members-check.ts";
 import { COPIED_REVISION_MAX } from "../../../model/keyspaces.ts";
 import { LOST_REVISIONS, raisedRevision } from "../../../model/raised-revision.ts";
 import { machineText } from "../../../model/saved-machine.ts";
@@ -63,6 +64,7 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
     // read only once and a download takes long.
     await requireNone(placeOf(context, name ?? NAME_DEFAULT));
   }
+  await checkMembersCanRun();
   const saved = await readState(context, path);
   const module = await checkedModule(context, saved);
   const bumped = later === 0 ? saved : laterSnapshot(saved, { later });

@@ -22,8 +22,8 @@ interface Preference extends PolicyFields {
 }
 
 /**
- * Thrown for invalid YAML that mentions a policy. Such a document is never skipped, because
- * kubectl's parser accepts some YAML that ours does not, and may be enforcing the policy.
+ * Thrown for an unusable text that mentions a policy. It is never ignored, because a typing error
+ * must not allow every plugin, and kubectl may understand and enforce what we cannot read.
  */
 class UnreadablePolicyError extends Error {
   override readonly name = "UnreadablePolicyError";
@@ -99,7 +99,8 @@ function firstPreference(text: string): Preference | null {
     }
   }
   if (problems.length > 0) {
-    throw new Error(problems.join("; "));
+    const sentence = problems.join("; ");
+    throw text.includes(POLICY) ? new UnreadablePolicyError(sentence) : new Error(sentence);
   }
   return null;
 }

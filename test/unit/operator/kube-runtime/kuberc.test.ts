@@ -117,15 +117,16 @@ describe("a kuberc", () => {
     [allowlist("command: ./login"), 'normalized path, found "./login"'],
     [allowlist("name: login", "v1"), "[0].command must be"],
     [`${DENY}aliases: [`, "cannot be read"],
+    [allowlist("name: a, command: b"), "remove the name"],
+    [preference("DenyAll", "v9"), "apiVersion must be"],
   ])("is refused if it is %j", async (text, sentence) => {
     await write(".kube/kuberc", text);
     await expect(logIn()).rejects.toThrow(sentence);
   });
 
   it.each([
-    [preference("DenyAll", "v9"), "apiVersion must be"],
+    ["kind: Other", "apiVersion must be"],
     [preference("DenyAll", "v1alpha1"), 'unknown field "credentialPluginPolicy"'],
-    [allowlist("name: a, command: b"), "remove the name"],
   ])("is ignored with a warning if it is %j", async (text, sentence) => {
     const warned = vi.spyOn(process.stderr, "write").mockReturnValue(true);
     await write(".kube/kuberc", text);
