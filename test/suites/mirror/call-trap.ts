@@ -55,20 +55,32 @@ export class CallTraps {
     return traps;
   }
 
-  set(filter: CallFilter, moment: Moment): Trap {
-    let held: (() => void) | null = null;
-    this.#waiting.add({
+  /** With `holdsRetries`, a call that times out on a busy machine is held again. */
+  set(
+    filter: CallFilter,
+    moment: Moment,
+    { holdsRetries = false }: { holdsRetries?: boolean } = {},
+  ): Trap {
+    const held: (() => void)[] = [];
+    const waiting: Waiting = {
       filter,
       moment,
       hold: (resume) => {
-        held = resume;
+        held.push(resume);
+        if (!holdsRetries) {
+          this.#waiting.delete(waiting);
+        }
       },
-    });
+    };
+    this.#waiting.add(waiting);
     return {
       caught: async () => {
-        await poll("the mirror reaches the step", () => held !== null);
+        await poll("the mirror reaches the step", () => held.length > 0);
       },
-      release: () => held?.(),
+      release: () => {
+        this.#waiting.delete(waiting);
+        held.forEach((resume) => resume());
+      },
     };
   }
 
@@ -93,7 +105,6 @@ export class CallTraps {
         if (trap === undefined) {
           resumeIfOpen();
         } else {
-          this.#waiting.delete(trap);
           trap.hold(resumeIfOpen);
         }
       };

@@ -104,7 +104,10 @@ async function moveWithKill(
   const atTarget = writeTo(scene, target, "target");
 
   // The cancellation comes at the worst time, when the request to open is already on its way.
-  const opening = during === "cancellation" ? traps.target.set(keyspaces("Open"), "before") : null;
+  const opening =
+    during === "cancellation"
+      ? traps.target.set(keyspaces("Open"), "before", { holdsRetries: true })
+      : null;
   const asked = during === "copy" ? [] : [mirror.ask()];
   await opening?.caught();
   const trap = closing ?? traps[side].set(filter, moment);
