@@ -14,7 +14,8 @@ updates:
       # docs/decisions/binding.md says what an update of RocksDB's binding must check.
       - dependency-name: rocksdb
       - dependency-name: "@nxtedition/rocksdb"
-      # These two must fit the oldest supported version of Node.js.
+      # Later versions of these, or of their dependencies, do not support Node.js 20.
+      - dependency-name: pino-pretty
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
       - dependency-name: undici

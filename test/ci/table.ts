@@ -170,9 +170,9 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
       ".ci/node 20 npx vitest run test/integration/server/start-failures.test.ts",
     ),
     // Each version of Node.js is tested with the npm that comes with it.
-    step("package", 6, `.ci/node 20 ${npm("package-test --npm 10")}`),
+    step("package", 8, `.ci/node 20 ${npm("package-test --npm 10")}`),
   ],
-  package: [step("package", 6, npm("package-test")), step("demo", 1, npm("demo"))],
+  package: [step("package", 8, npm("package-test")), step("demo", 1, npm("demo"))],
   algorithm: [
     step("our own scripts", 1, npm("conformance test/golden/scripts")),
     step("beside etcd's library", 3, npm("differential --seeds 1..2000 test/golden/scripts"), "go"),
