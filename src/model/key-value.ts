@@ -41,14 +41,26 @@ export type KeyValueWrite =
  * property.
  */
 export function splitPut(key: Uint8Array, split: SplitValue): KeyValueWrite {
-  return {
-    op: "put",
-    key,
-    split,
-    get value(): Uint8Array {
-      return Buffer.concat([split.head, split.tail]);
-    },
-  };
+  return new SplitPut(key, split);
+}
+
+/**
+ * This must be a class. V8 keeps the getter of an object literal among its old objects, so all that
+ * the getter captures, here a whole log entry, would survive until the next full collection.
+ */
+class SplitPut {
+  readonly op = "put";
+  readonly key: Uint8Array;
+  readonly split: SplitValue;
+
+  constructor(key: Uint8Array, split: SplitValue) {
+    this.key = key;
+    this.split = split;
+  }
+
+  get value(): Uint8Array {
+    return Buffer.concat([this.split.head, this.split.tail]);
+  }
 }
 
 /** A row's value, or only its first bytes if the reader has said that those are enough. */
@@ -197,3 +209,6 @@ export function copyEnd(row: Uint8Array | null, target: Uint8Array): boolean {
 export function postponeTails<Result>(view: KeyValueView, read: () => Result): Postponed<Result> {
   return view.postponeTails?.(read) ?? { result: read(), readTails: () => null };
 }
+
+/** Reads rows by their keys, but cannot scan. */
+export type SingleRows = Pick<KeyValueView, "get" | "getWrittenOnce">;

@@ -16,6 +16,8 @@ export interface EventQuery {
   readonly isFragment: boolean;
   /** The last revision whose watch events are read (inclusive). */
   readonly through: number;
+  /** The revision at which the watch was registered. It was matched to all later events. */
+  readonly matchedAfter: number;
   /** The key range that contains all events that the watch wants. */
   readonly range: KeyRange;
   readonly isWanted: (event: WatchEvent) => boolean;

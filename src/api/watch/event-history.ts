@@ -62,7 +62,7 @@ export interface CompactedEvents {
 }
 
 export interface EventHistoryDependencies {
-  readonly machine: Pick<KvStateMachine, "readChanges" | "compaction">;
+  readonly machine: Pick<KvStateMachine, "readChanges" | "followChanges" | "compaction">;
 }
 
 /**
@@ -155,7 +155,7 @@ export class EventHistory {
     );
     const whole = new Map<KvChange, ChangeRecords>();
     if (referring.length > 0) {
-      const followed = this.#machine.readChanges((reader) => reader.follow(referring));
+      const followed = this.#machine.followChanges(referring);
       for (const [at, change] of referring.entries()) {
         whole.set(change, followed[at] ?? change);
       }
@@ -234,6 +234,9 @@ export class EventHistory {
         return batch.finish(positionOf(event));
       }
       batch.add(event, encoded);
+      if (event.revision > query.matchedAfter) {
+        this.#measure(page, event, () => event.countReader());
+      }
     }
   }
 
@@ -330,8 +333,8 @@ export class EventHistory {
   }
 
   /**
-   * Runs the callback `change`, which enlarges a cached watch event by encoding it, and adds the
-   * growth to the memory count of the cache page that holds the event.
+   * Runs the callback `change`, which adds or drops the encodings of a cached event, and adds the
+   * difference to the memory count of the cache page that holds the event.
    */
   #measure(page: EventPage, event: WatchEvent, change: () => void): void {
     const before = event.bytes;

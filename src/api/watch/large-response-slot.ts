@@ -6,7 +6,7 @@ import type { ResponseEvents } from "./revision-parts.ts";
 
 /** A stream's wait for the slot, and then its use of the slot. Disposing of it ends either. */
 export interface SlotClaim extends Disposable {
-  readonly isGranted: boolean;
+  isGranted(): boolean;
   /**
    * Says that the response is complete and waits for the client. The client is disconnected if it
    * is too slow while other streams need the slot.
@@ -41,9 +41,7 @@ export class LargeResponseSlot {
     });
     this.#advance();
     return {
-      get isGranted(): boolean {
-        return state === "granted";
-      },
+      isGranted: () => state === "granted",
       beginSending: (call) => {
         timer = this.#clock.after(UNREAD_MS.watchMessage, () => {
           this.#overdue = call;

@@ -36,7 +36,7 @@ export class ResponseCollector {
 
   /** True while the stream waits for the slot for large responses, and must not read. */
   get isWaiting(): boolean {
-    return this.#claim?.isGranted === false;
+    return this.#claim?.isGranted() === false;
   }
 
   /**

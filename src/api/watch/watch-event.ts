@@ -39,12 +39,30 @@ export class WatchEvent implements KeyChange {
   #removedRevision = 0;
   #plain: Uint8Array | null = null;
   #withPrevious: Uint8Array | null = null;
+  /** How many of the watches that were matched to this event have yet to read it. */
+  #readers = 0;
 
   constructor({ revision, sub, kind, key }: KeyChange) {
     this.revision = revision;
     this.sub = sub;
     this.kind = kind;
     this.key = key;
+  }
+
+  expectReader(): void {
+    this.#readers += 1;
+  }
+
+  /**
+   * Drops the encodings once the last expected watch has read them, so that they die as young
+   * objects. A watch that resumes later reads the event from the store, and it then stays cached.
+   */
+  countReader(): void {
+    this.#readers -= 1;
+    if (this.#readers === 0) {
+      this.#plain = null;
+      this.#withPrevious = null;
+    }
   }
 
   /** The approximate memory that this event takes, including its encodings. */
@@ -145,7 +163,7 @@ function encodeEvent(
     kv: record === null ? { key, modRevision: revision } : toMessage(record),
     ...(previous === null ? {} : { prevKv: toMessage(previous) }),
   };
-  // Copy the encoded event, because protobufjs returns a view of a larger buffer, which would stay
-  // in memory for as long as the event is cached.
-  return new Uint8Array(etcdserverpb.WatchResponse.encode({ events: [event] }).finish());
+  const encoded = etcdserverpb.WatchResponse.encode({ events: [event] }).finish();
+  // A small Buffer is part of a pool, all of which would stay in memory while the event is cached.
+  return encoded.length < encoded.buffer.byteLength ? new Uint8Array(encoded) : encoded;
 }

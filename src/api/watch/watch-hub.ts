@@ -53,6 +53,8 @@ export interface Watch extends WatchRequest {
    * no memory.
    */
   last: number;
+  /** The revision at which the hub registered the watch. It is matched to all later events. */
+  matchedAfter?: number;
   /** Called when the watch goes from having no undelivered events to having some. */
   readonly notify: () => void;
 }
@@ -90,7 +92,13 @@ export interface WatchHubOptions {
 
 export type WatchedMachine = Pick<
   KvStateMachine,
-  "listen" | "readChanges" | "unchangedThrough" | "revision" | "unfinishedDeletions" | "compaction"
+  | "listen"
+  | "readChanges"
+  | "followChanges"
+  | "unchangedThrough"
+  | "revision"
+  | "unfinishedDeletions"
+  | "compaction"
 >;
 
 export interface WatchHubDependencies extends DeliveryGateDependencies {
@@ -214,6 +222,7 @@ export class WatchHub implements ChangeListener {
     }
     this.#watches.add(watch);
     this.#index.add(watch);
+    watch.matchedAfter = this.#history.revision;
     mark(watch, this.#writtenThrough(watch, this.#history.revision));
   }
 
@@ -341,6 +350,7 @@ export class WatchHub implements ChangeListener {
         !this.#isHeldBack(watch, event, reading)
       ) {
         forms[watch.withPrevious ? "withPrevious" : "plain"] = true;
+        event.expectReader();
         if (!isPending(watch)) {
           watch.next = { revision: event.revision, sub: 0 };
         }
@@ -425,6 +435,7 @@ export class WatchHub implements ChangeListener {
       from: watch.next,
       isFragment: watch.isInFragments,
       through: end,
+      matchedAfter: watch.matchedAfter ?? end,
       range: watch.range,
       isWanted: (event) => isInRange(watch, event) && isWanted(watch, event),
       withPrevious: watch.withPrevious,

@@ -1,4 +1,5 @@
 import { types } from "node:util";
+import { withLazyVersion } from "../rows/lazy-version.ts";
 import { encodeError, looksCoded } from "../rows/application-error.ts";
 import { checksOf } from "../rows/checks.ts";
 import { INDEXES, UNLISTED } from "../rows/index-spec.ts";
@@ -109,15 +110,13 @@ export function defineStateMachine<
         ? run({ kind: "command", functions: commands }, call, given)
         : run({ kind: "timer", functions: timerFunctions }, call, given);
     },
-    query: (call, rows, context) =>
-      run({ kind: "query", functions: queries }, call, {
-        rows: generating(rows),
-        caller: context.caller,
-        log: logOf(context),
-        get version() {
-          return context.version;
-        },
-      }),
+    query: (call, rows, context) => {
+      const given = withLazyVersion(
+        { rows: generating(rows), caller: context.caller, log: logOf(context) },
+        () => context.version,
+      );
+      return run({ kind: "query", functions: queries }, call, given);
+    },
     freesSpace: (call) =>
       freeingSpace.some((one) =>
         typeof one === "string"

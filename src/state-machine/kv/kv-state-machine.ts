@@ -34,7 +34,12 @@ import { compacts, freesSpace } from "./commands/space-use.ts";
 import { KvMemory } from "./kv-memory.ts";
 import { type KvStateMachineOptions, withDefaults } from "./kv-options.ts";
 import { KvReader } from "./kv-reader.ts";
-import type { ChangeListener, ChangeReader } from "./reading/changes.ts";
+import {
+  type ChangeListener,
+  type ChangeReader,
+  type ChangeRecords,
+  followChanges,
+} from "./reading/changes.ts";
 import { hashSteps, type KvHash } from "./reading/hash.ts";
 import { storedRecords } from "./reading/latest-records.ts";
 import { openRange, type OpenRangeOptions } from "./reading/open-range.ts";
@@ -349,6 +354,11 @@ export class KvStateMachine implements StateMachine {
    */
   readChanges<Result>(read: (reader: ChangeReader) => Result, readsHeld = false): Result {
     return this.#memory.feed.read(read, readsHeld);
+  }
+
+  /** Like `ChangeReader.follow`, but cheaper than opening a reader for it. */
+  followChanges(changes: readonly ChangeRecords[]): readonly ChangeRecords[] {
+    return followChanges(this.#views.unchangingRows(), changes);
   }
 
   /**

@@ -1,3 +1,4 @@
+import { withLazyVersion } from "./lazy-version.ts";
 import type { KeyValueView } from "../../model/key-value.ts";
 import { crc32 } from "../../utils/crc32.ts";
 import type { Logger } from "../../utils/logger.ts";
@@ -151,13 +152,10 @@ export class QueryRun implements Disposable {
     const raw = reads?.recordRaw(draft) ?? draft;
     const indexes = indexReader({ raw, rows: recorded, fail: (error) => draft.fail(error) });
     const rows = Object.assign(recorded, { [CHECKS]: { ...this.#checks, indexes } });
-    const answer = this.#dependencies.rules.query(decoded.value, rows, {
-      caller,
-      log,
-      get version() {
-        return readVersion({ get: (key) => draft.getRaw(key) });
-      },
-    });
+    const context = withLazyVersion({ caller, log }, () =>
+      readVersion({ get: (key) => draft.getRaw(key) }),
+    );
+    const answer = this.#dependencies.rules.query(decoded.value, rows, context);
     checkReturned(answer, "query");
     return this.#encode(answer);
   }

@@ -1,4 +1,4 @@
-import type { KeyValue, KeyValueView } from "../../../model/key-value.ts";
+import type { KeyValue, KeyValueView, SingleRows } from "../../../model/key-value.ts";
 import { fromByteString, toByteString } from "../../bytes.ts";
 import {
   type Change,
@@ -179,13 +179,7 @@ export class ChangeReader {
    * since.
    */
   follow(changes: readonly ChangeRecords[]): readonly ChangeRecords[] {
-    const follow = followTogether(
-      this.#view,
-      changes.flatMap(({ previous }) => (previous === null ? [] : [previous])),
-    );
-    return changes.map(({ record, previous }) => {
-      return { record, previous: previous === null ? null : follow(previous) };
-    });
+    return followChanges(this.#view, changes);
   }
 
   /**
@@ -223,4 +217,18 @@ export class ChangeReader {
 function toKeyChange(row: KeyValue): KeyChange {
   const { revision, sub, kind, key } = decodeChange(row);
   return { revision, sub, kind, key: toByteString(key) };
+}
+
+/** Does the work of `ChangeReader.follow`. */
+export function followChanges(
+  rows: SingleRows,
+  changes: readonly ChangeRecords[],
+): readonly ChangeRecords[] {
+  const follow = followTogether(
+    rows,
+    changes.flatMap(({ previous }) => (previous === null ? [] : [previous])),
+  );
+  return changes.map(({ record, previous }) => {
+    return { record, previous: previous === null ? null : follow(previous) };
+  });
 }

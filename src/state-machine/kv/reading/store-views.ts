@@ -1,5 +1,5 @@
 import type { LogIndex } from "../../../raft/types.ts";
-import { type KeyValueView, postponeTails } from "../../../model/key-value.ts";
+import { type KeyValueView, postponeTails, type SingleRows } from "../../../model/key-value.ts";
 import type { Loans } from "../../../utils/loans.ts";
 import { NumberMap } from "../../../utils/number-map.ts";
 import { StateMachineError } from "../../errors.ts";
@@ -57,6 +57,22 @@ export class StoreViews {
     } finally {
       view.close();
     }
+  }
+
+  /**
+   * Returns a reader for rows that never change, which therefore need no consistent view. That
+   * saves a RocksDB iterator. A row that it does not find is looked up in a view after all, because
+   * only a view reports that the store has lost its rows.
+   */
+  unchangingRows(): SingleRows {
+    this.assertOpen();
+    const { readRows } = this.#store;
+    return {
+      get: (key) =>
+        readRows?.({ keys: [key], bytesMax: Number.MAX_SAFE_INTEGER })[0] ??
+        this.read((view) => view.get(key)),
+      getWrittenOnce: readRows,
+    };
   }
 
   /**

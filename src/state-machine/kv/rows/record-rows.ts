@@ -1,4 +1,4 @@
-import { getHead, type KeyValueView } from "../../../model/key-value.ts";
+import { getHead, type KeyValueView, type SingleRows } from "../../../model/key-value.ts";
 import {
   type ChangeHead,
   changeKey,
@@ -44,7 +44,7 @@ export function recordOf(view: KeyValueView, row: Uint8Array): Uint8Array {
  * record of any of these rows, or null if compaction has removed it.
  */
 export function followTogether(
-  view: KeyValueView,
+  view: SingleRows,
   rows: readonly Uint8Array[],
 ): (row: Uint8Array) => Uint8Array | null {
   const positions = new Map<Uint8Array, ChangePosition>();
@@ -156,7 +156,10 @@ export function replacedHead(view: KeyValueView, change: ChangeHead): Uint8Array
  * Reads the put or deletion at a position in the revision history; null if compaction has removed
  * it.
  */
-export function findChange(view: KeyValueView, position: ChangePosition): ChangeRow | null {
+export function findChange(
+  view: Pick<KeyValueView, "get">,
+  position: ChangePosition,
+): ChangeRow | null {
   const key = changeKey(position);
   const value = view.get(key);
   return value === null ? null : decodeChange({ key, value });

@@ -14,6 +14,7 @@ function setup(): EventHistory {
     {
       machine: {
         compaction: () => ({ revision: -1, sweptRevision: -1, isSwept: true }),
+        followChanges: (changes) => changes,
         readChanges: () => {
           throw new Error("everything is in memory");
         },
@@ -43,6 +44,7 @@ function catchUp(history: EventHistory, key: string): { looks: number; found: re
       from,
       isFragment: false,
       through: LAST,
+      matchedAfter: LAST,
       range,
       isWanted: (event) => {
         looks += 1;

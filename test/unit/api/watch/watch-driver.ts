@@ -65,8 +65,11 @@ export class WatchDriver {
   }
 
   /** Closes by itself after the test. */
-  static async create(options: Partial<WatchHubOptions> = {}): Promise<WatchDriver> {
-    const kv = await StoredKv.create();
+  static async create(
+    options: Partial<WatchHubOptions> = {},
+    formats: { isNewest?: boolean } = {},
+  ): Promise<WatchDriver> {
+    const kv = await StoredKv.create(formats);
     onTestFinished(async () => await kv.close());
     return new WatchDriver(options, kv);
   }
