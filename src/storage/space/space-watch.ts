@@ -56,11 +56,12 @@ const RESUME_SHARE = 1 / 4;
 /** Asking for the free space starts a new measurement if the last one is older than this. */
 const MEASURE_AFTER_MS = 500;
 /**
- * A measurement asks for the size of every file, so a folder with many files is measured less often
- * while it has room, such as every 3 s with 600 files. The store's writes are counted meanwhile.
+ * While the volume has room, most measurements only ask the file system for its free space. The
+ * size of every file is read after this long, or once the store has written `CHANGE_SHARE` of the
+ * margin, or once the free space has changed by as much.
  */
-const MEASURE_AFTER_MS_PER_FILE = 5;
-const MEASURE_AFTER_MS_MAX = 5000;
+const MEASURE_FILES_AFTER_MS = 5000;
+const CHANGE_SHARE = 1 / 8;
 /**
  * When disk usage is estimated, each byte written to RocksDB counts this many times: it goes first
  * to the write-ahead log, and later to a table file.
@@ -120,6 +121,7 @@ export class SpaceWatch {
   #marginBytes: number;
   #measured: Measurement;
   #measuredAtMs = performance.now();
+  #filesMeasuredAtMs = -Infinity;
   #measuring: Promise<void> | null = null;
   #claiming: Promise<void> = Promise.resolve();
   #writtenBytes = 0;
@@ -176,8 +178,8 @@ export class SpaceWatch {
    * know about RocksDB's compactions.
    */
   get space(): StorageSpace {
-    if (performance.now() - this.#measuredAtMs > this.#measureAfterMs) {
-      this.#remeasure();
+    if (performance.now() - this.#measuredAtMs > MEASURE_AFTER_MS) {
+      this.#remeasure("ifChanged");
     }
     return {
       volumeBytes: Math.min(this.#options.volumeBytes, this.#claimBytes ?? Infinity),
@@ -195,7 +197,7 @@ export class SpaceWatch {
 
   wrote(bytes: number, copies: number = WRITE_COPIES): void {
     this.#writtenBytes += bytes * copies;
-    if (this.#writtenBytes > this.#marginBytes / 8) {
+    if (this.#writtenBytes > this.#marginBytes * CHANGE_SHARE) {
       this.#remeasure();
     }
   }
@@ -256,13 +258,21 @@ export class SpaceWatch {
     return Math.max(0, this.#measured.freeBytes - this.#writtenBytes);
   }
 
-  get #measureAfterMs(): number {
-    const hasRoom = this.#freeBytes > 2 * this.#marginBytes;
-    const forFilesMs = hasRoom ? this.#measured.fileCount * MEASURE_AFTER_MS_PER_FILE : 0;
-    return Math.min(Math.max(MEASURE_AFTER_MS, forFilesMs), MEASURE_AFTER_MS_MAX);
+  /** Returns true if the last measurement of the files is still good enough. */
+  async #isUnchanged(): Promise<boolean> {
+    const isRecent = performance.now() - this.#filesMeasuredAtMs < MEASURE_FILES_AFTER_MS;
+    if (!isRecent || this.#freeBytes <= 2 * this.#marginBytes) {
+      return false;
+    }
+    const { diskFreeBytes, freeInodes } = await measureFileSystem(this.#options.path);
+    const changedBytes = Math.abs(diskFreeBytes - this.#measured.diskFreeBytes);
+    return changedBytes < this.#marginBytes * CHANGE_SHARE && freeInodes >= INODES_LOW;
   }
 
-  #remeasure(): void {
+  #remeasure(files: "always" | "ifChanged" = "always"): void {
+    if (files === "always") {
+      this.#filesMeasuredAtMs = -Infinity;
+    }
     if (this.#closing.signal.aborted) {
       return;
     }
@@ -271,17 +281,24 @@ export class SpaceWatch {
     });
   }
 
-  async #measure(): Promise<void> {
+  async #measureFiles(): Promise<void> {
     const writtenBefore = this.#writtenBytes;
+    this.#filesMeasuredAtMs = performance.now();
+    this.#measured = await measure(this.#options, this.#claimBytes);
+    this.#writtenBytes -= writtenBefore;
+    this.#judge();
+    this.#checkManifest();
+    this.#checkInodes();
+    await this.#releaseReserve();
+    if (this.#isReserveWanted()) {
+      await this.#reserve.hold(this.#closing.signal);
+    }
+  }
+
+  async #measure(): Promise<void> {
     try {
-      this.#measured = await measure(this.#options, this.#claimBytes);
-      this.#writtenBytes -= writtenBefore;
-      this.#judge();
-      this.#checkManifest();
-      this.#checkInodes();
-      await this.#releaseReserve();
-      if (this.#isReserveWanted()) {
-        await this.#reserve.hold(this.#closing.signal);
+      if (!(await this.#isUnchanged())) {
+        await this.#measureFiles();
       }
     } catch (error) {
       // A failed measurement must not stop the node. If the disk is broken, the node's own writes
@@ -360,11 +377,18 @@ function findMargin(volumeBytes: number): number {
   );
 }
 
+async function measureFileSystem(
+  path: string,
+): Promise<Pick<Measurement, "diskFreeBytes" | "freeInodes">> {
+  const { bavail, bsize, files, ffree } = await statfs(path);
+  return { diskFreeBytes: bavail * bsize, freeInodes: files > 0 ? ffree : Infinity };
+}
+
 async function measure(
   { path, diskBytesMax }: SpaceWatchOptions,
   claimBytes: number | null,
 ): Promise<Measurement> {
-  const { bavail, bsize, files, ffree } = await statfs(path);
+  const { diskFreeBytes, freeInodes } = await measureFileSystem(path);
   let usedBytes = 0;
   let writeAheadLogBytes = 0;
   let manifestBytes = 0;
@@ -375,12 +399,10 @@ async function measure(
     writeAheadLogBytes += name.endsWith(WRITE_AHEAD_LOG_SUFFIX) ? bytes : 0;
     manifestBytes += name.startsWith(MANIFEST_PREFIX) ? bytes : 0;
   }
-  const diskFreeBytes = bavail * bsize;
   const freeBytes = Math.min(
     diskFreeBytes,
     Math.max(0, Math.min(diskBytesMax, claimBytes ?? Infinity) - usedBytes),
   );
-  const freeInodes = files > 0 ? ffree : Infinity;
   return {
     fileCount: names.length,
     usedBytes,
