@@ -505,8 +505,8 @@ export class RocksDbStorage implements Storage {
     if (this.#values.files.sizes.size > 0) {
       await this.#collectValues();
     }
-    if (this.#closing === null && this.#covers.step(this.#state.log.generation)) {
-      await this.#flush(["state"]);
+    if (this.#closing === null) {
+      await this.#write(this.#covers.step(this.#state.log.generation), { sync: false });
     }
     const { space } = this.#spaceWatch;
     const now = performance.now();

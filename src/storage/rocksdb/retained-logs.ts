@@ -28,6 +28,17 @@ const RETAINED_MEMTABLES_MAX: Readonly<Record<ColumnName, number>> = {
  * limit, one with small memtables would write files all the time.
  */
 const RETAINED_BYTES_MIN = 16 * MIB;
+/** Beside its key and value, each entry of a memtable has a sequence number and a pointer. */
+const ENTRY_OVERHEAD_BYTES_MIN = 16;
+
+/** Returns a write batch that takes up `bytes` in a memtable, and leaves no data behind. */
+export function paddingBatch(column: ColumnName, bytes: number): readonly WriteOperation[] {
+  const key = paddingKey(column);
+  return [
+    { column, key, value: new Uint8Array(bytes) },
+    { column, key, value: null },
+  ];
+}
 
 /**
  * Keeps RocksDB's write-ahead log short by forcing columns to flush.
@@ -48,6 +59,7 @@ export class RetainedLogs {
     log: { own: 0, all: 0 },
     state: { own: 0, all: 0 },
   };
+  readonly #positions: Record<ColumnName, number> = { default: 0, log: 0, state: 0 };
 
   constructor(options: { readonly columns: Readonly<Record<ColumnName, ColumnMemory>> }) {
     this.#columns = options.columns;
@@ -62,6 +74,7 @@ export class RetainedLogs {
     for (const { column, key, value } of operations) {
       const size = key.byteLength + (value?.byteLength ?? 0);
       this.#written[column].own += size;
+      this.#positions[column] += size + ENTRY_OVERHEAD_BYTES_MIN;
       bytes += size;
     }
     const due: ColumnName[] = [];
@@ -87,12 +100,8 @@ export class RetainedLogs {
    * families still need that part of the log.
    */
   flushBatches(column: ColumnName): readonly (readonly WriteOperation[])[] {
-    const key = paddingKey(column);
-    const padding = new Uint8Array(this.#paddingBytes(column));
-    const batch: readonly WriteOperation[] = [
-      { column, key, value: padding },
-      { column, key, value: null },
-    ];
+    const batch = paddingBatch(column, this.sealBytes(column));
+    this.#positions[column] += this.flushBytes(column);
     for (const written of Object.values(this.#written)) {
       written.all += this.flushBytes(column);
     }
@@ -103,10 +112,19 @@ export class RetainedLogs {
   }
 
   flushBytes(column: ColumnName): number {
-    return MEMTABLES_PER_FLUSH * this.#paddingBytes(column);
+    return MEMTABLES_PER_FLUSH * this.sealBytes(column);
   }
 
-  #paddingBytes(column: ColumnName): number {
+  /** Returns a lower bound of the bytes that have gone into the column family's memtables. */
+  position(column: ColumnName): number {
+    return this.#positions[column];
+  }
+
+  /**
+   * Returns by how much the position must grow until the current memtable is certainly sealed,
+   * which means that later writes go to another one. The binding does not report when that happens.
+   */
+  sealBytes(column: ColumnName): number {
     return Math.ceil(this.#memtableBytes(column) * PADDING_FACTOR);
   }
 
