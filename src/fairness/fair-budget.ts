@@ -89,7 +89,10 @@ export class FairBudget {
   readonly loans: Loans = new Loans({ unused: () => this.options.capacity - this.used });
   readonly #dependencies: FairBudgetDependencies;
   readonly #timers: DeadlineTimers;
-  readonly #reservations = new Reservations((party, amount) => this.#changed(party, amount));
+  readonly #reservations: Reservations = new Reservations({
+    changed: (party, amount) => this.#changed(party, amount),
+    isWanted: (party) => this.#blocked !== null || this.#waiters.sizeOf(party) > 0,
+  });
   readonly #waiters = new FairQueue<Waiter>();
   /** The parties that have waiters. */
   readonly #waitingParties = new NumberMap<Party>();

@@ -8,6 +8,8 @@ export type Evict = (sentence: string) => void;
 export interface Reservation {
   readonly party: Party;
   readonly amount: number;
+  /** True if a call waits because the budget is full, or because this party's share is used up. */
+  readonly isWanted: boolean;
   /**
    * Sets the amount that is really in use. This never waits and may exceed the budget, which then
    * delays others. It has no effect after `release`.
@@ -45,8 +47,11 @@ export class Reservations {
   readonly evictable: NumberMap<Account> = new NumberMap();
   /** Is called after the amount that a party holds has changed by `amount`. */
   readonly changed: (party: Party, amount: number) => void;
+  /** Returns true if a call is waiting for what the party holds. */
+  readonly isWanted: (party: Party) => boolean;
 
-  constructor(changed: (party: Party, amount: number) => void) {
+  constructor({ changed, isWanted }: Pick<Reservations, "changed" | "isWanted">) {
+    this.isWanted = isWanted;
     this.changed = changed;
   }
 
@@ -102,6 +107,10 @@ class OpenReservation implements Reservation {
 
   get party(): Party {
     return this.#account.party;
+  }
+
+  get isWanted(): boolean {
+    return !this.#isReleased && this.#reservations.isWanted(this.party);
   }
 
   resize(amount: number): void {

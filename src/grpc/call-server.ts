@@ -428,8 +428,8 @@ export class CallServer {
     }
   }
 
-  #limitUnread({ stream }: Http2Call, { path, unreadRule }: ServedMethod): Disposable {
-    return this.#dependencies.unread.watch(stream, path, unreadRule);
+  #limitUnread(call: Http2Call, { path, unreadRule }: ServedMethod): Disposable {
+    return this.#dependencies.unread.watch(call, path, unreadRule);
   }
 
   #failure(error: unknown, call: Http2Call, toStatus: ServedMethod["toStatus"]): RpcError {

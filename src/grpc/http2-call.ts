@@ -22,7 +22,7 @@ import type { InflateQueue } from "./inflate-queue.ts";
 import { type Arriving, CALL_BYTES, type RequestMemory } from "./request-memory.ts";
 import type { RpcContext } from "./rpc.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
-import type { UnreadLimit, UnreadRule } from "./unread-limit.ts";
+import type { ReadCheck, ResponseReader, UnreadLimit, UnreadRule } from "./unread-limit.ts";
 
 const HEAD_FIELDS: readonly ResponseField[] = [
   { name: ":status", value: "200" },
@@ -62,7 +62,7 @@ export interface Http2CallDependencies {
  * One gRPC call on an HTTP/2 stream. Its AbortSignal, timers and trailers are created only on
  * demand, as most calls need none of them.
  */
-export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
+export class Http2Call implements RpcContext, Http2StreamListener, Arriving, ResponseReader {
   readonly path: string;
   deadlineMs: number;
   #clientDeadlineMs = Number.POSITIVE_INFINITY;
@@ -257,8 +257,33 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     return this.stream.sentBytes ?? 0;
   }
 
+  get isPaused(): boolean {
+    return this.stream.isPaused === true;
+  }
+
+  get peerName(): string {
+    return this.stream.peerName;
+  }
+
+  get progress(): number {
+    return this.stream.progress;
+  }
+
   disconnectUnread(rule: UnreadRule): void {
-    this.#unread.disconnect(this.stream, this.path, rule);
+    this.#unread.disconnect(this, this.path, rule);
+  }
+
+  /**
+   * Fails the call with UNAVAILABLE, after which clients resume their watches. The only reset that
+   * maps to this status is REFUSED_STREAM, which would make them repeat a write that was done.
+   */
+  abortResponse(): ReadCheck | null {
+    const sentence = "the call was ended because its client did not read the response in time";
+    return this.stream.abortResponse(() => this.fail(new RpcError(RPC_CODE.UNAVAILABLE, sentence)));
+  }
+
+  destroyConnection(): void {
+    this.stream.destroyConnection();
   }
 
   receiveData(bytes: Buffer): void {

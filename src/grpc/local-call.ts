@@ -6,7 +6,7 @@ import type { Http2StreamListener, ResponseStream } from "./http2/http2-stream.t
 import { RequestHeaders } from "./http2/request-headers.ts";
 import { STREAM_WINDOW_BYTES } from "./limits.ts";
 import { RPC_CODE, RpcError, rpcCodeOf } from "./rpc-error.ts";
-import type { ResponseReader } from "./unread-limit.ts";
+import type { ReadCheck, ResponseReader } from "./unread-limit.ts";
 
 export interface LocalCallOptions {
   /** The method to call, as `/PACKAGE.SERVICE/METHOD`. */
@@ -194,6 +194,18 @@ export class LocalCall implements ResponseStream {
 
   release(): void {
     this.#release();
+  }
+
+  get sentBytes(): number {
+    return this.#reader.sentBytes ?? 0;
+  }
+
+  get isPaused(): boolean {
+    return this.#reader.isPaused === true;
+  }
+
+  abortResponse(): ReadCheck | null {
+    return this.#reader.abortResponse?.() ?? null;
   }
 
   destroyConnection(): void {

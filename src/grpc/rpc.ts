@@ -297,6 +297,10 @@ export class InnerContext implements RpcContext {
     return this.#outer.peer;
   }
 
+  get isPaused(): boolean | undefined {
+    return this.#outer.isPaused;
+  }
+
   get takenBytes(): number | undefined {
     return this.#outer.takenBytes;
   }

@@ -16,7 +16,7 @@ import type { Clock } from "../../utils/clock.ts";
 import type { SentRange } from "./divided-range.ts";
 import { recordsBytes } from "./kv-responses.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
-import { reserveUntilRead, reserveResponse } from "../limits/response-memory.ts";
+import { limitPauses, reserveUntilRead, reserveResponse } from "../limits/response-memory.ts";
 import { rejectionError } from "../status.ts";
 import { rowsReadBy, traceRows } from "./traced-keys.ts";
 
@@ -181,7 +181,7 @@ export class RangeReader {
   }
 
   async #open(query: KvRangeRequest, { context, limit }: LimitedCall): Promise<LongRange> {
-    const { access, longRangeBudget, rangeBudget } = this.#dependencies;
+    const { access, clock, longRangeBudget, rangeBudget } = this.#dependencies;
     const reservation = await reserveResponse(longRangeBudget, LONG_RANGE_BYTES, {
       context,
       limit,
@@ -197,13 +197,14 @@ export class RangeReader {
       reservation.release();
     };
     context.onEnd(close);
+    limitPauses(reservation, { context, clock });
     const laidOut = (pageLimit: number, layOut: LayOut): AsyncIterable<PageLayout> =>
       this.#limited(range.laidOut(pageLimit, layOut), { reservation, context });
     return { ...range, kind: "long", laidOut, close };
   }
 
   /**
-   * Yields the pages of a range that is read while it is sent, and disconnects a client that takes
+   * Yields the pages of a range that is read while it is sent, and ends a call whose client takes
    * too long to receive a page. A page of large records enlarges the memory reservation, which
    * delays other range reads.
    */

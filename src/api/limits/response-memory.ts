@@ -2,7 +2,7 @@ import type { FairBudget, WaitLimit } from "../../fairness/fair-budget.ts";
 import type { Reservation } from "../../fairness/reservations.ts";
 import { isLimited } from "../../fairness/party.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
-import { evictIfUnread } from "../../grpc/unread-limit.ts";
+import { evictIfUnread, giveWayIfPaused } from "../../grpc/unread-limit.ts";
 import type { Clock } from "../../utils/clock.ts";
 
 /** Smaller responses are not worth a timer each, and are left to the timeout of the gRPC server. */
@@ -27,8 +27,8 @@ export async function reserveResponse(
 }
 
 /**
- * Sets a reservation to the size of the finished response. If a user then leaves the response
- * unread while others wait for its memory, the budget may close that user's connection.
+ * Sets a reservation to the size of the finished response. If the client then leaves the response
+ * unread while others wait for its memory, the call may be ended.
  */
 export function reserveUntilRead(
   reservation: Reservation,
@@ -36,8 +36,23 @@ export function reserveUntilRead(
   { context, clock }: { readonly context: RpcContext; readonly clock: Pick<Clock, "after"> },
 ): void {
   reservation.resize(bytes);
-  if (bytes >= EVICTED_BYTES_MIN && isLimited(reservation.party)) {
+  if (bytes < EVICTED_BYTES_MIN) {
+    return;
+  }
+  limitPauses(reservation, { context, clock });
+  if (isLimited(reservation.party)) {
     const unread = evictIfUnread(context, reservation, clock);
     context.onEnd(() => unread[Symbol.dispose]());
+  }
+}
+
+/** Makes a paused call give way to those that wait for its memory, unless it is the cluster's. */
+export function limitPauses(
+  reservation: Reservation,
+  { context, clock }: { readonly context: RpcContext; readonly clock: Pick<Clock, "after"> },
+): void {
+  if (reservation.party.kind !== "cluster") {
+    const limit = giveWayIfPaused(context, reservation, clock);
+    context.onEnd(() => limit[Symbol.dispose]());
   }
 }

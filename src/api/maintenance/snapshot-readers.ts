@@ -14,7 +14,7 @@ const READERS_MAX = 2;
 const PROVEN_MAX = 1;
 /**
  * Only a few downloads may run at once, so a client that read less than this in the last interval
- * is disconnected when another client wants to start one.
+ * loses its download when another client wants to start one.
  */
 const PROGRESS_BYTES_MIN: number = 1024 * 1024;
 

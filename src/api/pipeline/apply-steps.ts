@@ -55,7 +55,7 @@ function beforeUnary(next: UnaryCall, enter: Enter): UnaryCall {
     }
   }
   return (request, context) => {
-    const entered = enter(context, request.byteLength);
+    const entered = enter(context, request.byteLength, request);
     return entered === null ? next(request, context) : run(entered, request, context);
   };
 }

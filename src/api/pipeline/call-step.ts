@@ -27,11 +27,12 @@ export interface StepMethod extends Pick<RpcMethod, "kind" | "name"> {
 /**
  * Lets a call enter a step. It returns null to pass the call on, throws to refuse it, and returns a
  * promise only if the call must wait. A step that has more to do later returns a `Visit`.
- * `requestBytes` is 0 for a stream, whose requests arrive later.
+ * `requestBytes` is 0 and `request` is missing for a stream, whose requests arrive later.
  */
 export type Enter = (
   context: RpcContext,
   requestBytes: number,
+  request?: Uint8Array,
 ) => Visit | null | Promise<Visit | null>;
 
 /** What a step does during the rest of one call. */

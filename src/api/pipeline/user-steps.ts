@@ -5,6 +5,9 @@ import { CALLS_PER_ITERATION } from "../../grpc/limits.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import { IterationAllowance } from "../../utils/iteration-allowance.ts";
 import { relay } from "../../utils/relay.ts";
+import { BYTES_A_CALL } from "../tenants/call-limit.ts";
+import type { OvertakingAllowance } from "../tenants/overtaking-allowance.ts";
+import { isSmallCall } from "../tenants/small-calls.ts";
 import { StorageLimitError } from "../tenants/storage-limit.ts";
 import type { UserMeter, UserMeters } from "../tenants/user-meters.ts";
 import type { CallStep, Enter, Messages, StepMethod, Visit } from "./call-step.ts";
@@ -31,22 +34,28 @@ export function chargeParty(meters: Meters): CallStep {
 
 /** Counts a user's calls and bytes, and enforces the limits that are set for that user. */
 export function limitUser(meters: Meters): CallStep {
-  const unary: Enter = (context, bytes) => {
-    const meter = meters.of(context.caller);
-    if (meter === null) {
-      return null;
-    }
-    const waiting = meter.calls.enter(bytes, context);
-    const visit = new ChargedVisit(meter, null);
-    if (waiting === null) {
-      return visit;
-    }
-    context.trace?.enter("queue");
-    return waiting.then(() => {
-      context.trace?.enter("other");
-      return visit;
-    });
-  };
+  const unary =
+    (path: string): Enter =>
+    (context, bytes, request) => {
+      const meter = meters.of(context.caller);
+      if (meter === null) {
+        return null;
+      }
+      const visit = new ChargedVisit(meter, null);
+      if (meter.calls.tryEnter(bytes)) {
+        return visit;
+      }
+      const isSmall = request !== undefined && isSmallCall(path, request);
+      const waiting = meter.calls.enter(bytes, { deadlineMs: context.deadlineMs, isSmall });
+      if (waiting === null) {
+        return visit;
+      }
+      context.trace?.enter("queue");
+      return waiting.then((allowance) => {
+        context.trace?.enter("other");
+        return allowance === undefined ? visit : overtakingVisit(visit, allowance);
+      });
+    };
   const stream = (context: RpcContext, kind: { readonly isRenewal: boolean }): Visit | null => {
     const meter = meters.of(context.caller);
     if (meter === null) {
@@ -62,7 +71,7 @@ export function limitUser(meters: Meters): CallStep {
   return {
     before: (method) =>
       method.kind === "unary"
-        ? unary
+        ? unary(`/${method.service}/${method.name}`)
         : (context) => stream(context, { isRenewal: isRenewal(method) }),
   };
 }
@@ -105,6 +114,20 @@ class ChargedVisit implements Visit {
       this.#stream[Symbol.dispose]();
     }
   }
+}
+
+function overtakingVisit(visit: ChargedVisit, allowance: OvertakingAllowance): Visit {
+  return {
+    response: (bytes) => {
+      allowance.charge(bytes / BYTES_A_CALL);
+      visit.response(bytes);
+    },
+    failed: (error) => visit.failed(error),
+    leave: () => {
+      allowance.leave();
+      visit.leave();
+    },
+  };
 }
 
 async function* pace(requests: Messages, context: RpcContext, current: () => UserMeter): Messages {

@@ -21,7 +21,7 @@ export const LIVE_QUERIES_MAX = 50_000;
 const LOOK_INTERVAL_MS = 250;
 /** A normal election is shorter than this, and should not make all clients reconnect. */
 const LEADERLESS_MAX_MS = 3000;
-/** A client that leaves a result unread for this long is disconnected once memory is short. */
+/** A client that leaves a result unread for this long loses its call once memory is short. */
 const UNREAD_MS_MAX = 5000;
 
 export interface LiveQueryDependencies {

@@ -6,10 +6,13 @@ import { NumberMap } from "../../utils/number-map.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { TokenBucket } from "../../utils/token-bucket.ts";
 import { NOT_DONE_TRAILER } from "../status.ts";
+import { OvertakingAllowance } from "./overtaking-allowance.ts";
 
 /** For the rate limit, this many bytes of a request or response count as one additional call. */
 export const BYTES_A_CALL = 4096;
-/** The longest that the rate limit delays a user's next calls to make up for a large response. */
+/** The largest request of a call that may overtake its user's large calls. */
+export const SMALL_BYTES_MAX: number = 4 * BYTES_A_CALL;
+/** The most that a user can owe for large requests and responses, in seconds of its rate. */
 const DEBT_SECONDS_MAX = 2;
 /**
  * The most request bytes that one user may have queued, because queued requests use the memory that
@@ -29,8 +32,16 @@ export interface CallLimitDependencies {
   readonly timers: Pick<DeadlineTimers, "add">;
 }
 
+/** The allowance with which a call has overtaken the queue, or undefined if it has not. */
+type Admission = OvertakingAllowance | undefined;
+
 interface Waiter {
-  readonly begin: () => void;
+  readonly begin: (admission?: OvertakingAllowance) => void;
+  readonly fail: (error: unknown) => void;
+}
+
+function callsOf(requestBytes: number): number {
+  return 1 + requestBytes / BYTES_A_CALL;
 }
 
 /**
@@ -43,7 +54,9 @@ export function waitDeadlineMs(nowMs: number, deadlineMs: number): number {
 
 /**
  * Limits the calls per second of one user at this member, with a burst of one second's calls.
- * Excess calls wait in a queue, because no error would make etcd's clients slow down.
+ * Excess calls wait in a queue, because no error would make etcd's clients slow down. Small calls
+ * may overtake a queue that large ones have caused. They are charged all the same, so the queue
+ * waits longer and the rate still holds.
  */
 export class CallLimit {
   /**
@@ -59,6 +72,9 @@ export class CallLimit {
   #rate = 0;
   /** The calls that the user may still make, or null if it has no limit. */
   #credit: TokenBucket | null = null;
+  #overtaking: OvertakingAllowance | undefined;
+  /** True if large requests or responses have contributed to the present queue. */
+  #isBehindLarge = false;
   #running = 0;
   #waitingBytes = 0;
   #timer: Disposable | null = null;
@@ -72,30 +88,56 @@ export class CallLimit {
       this.#rate = rate;
       const options = { perSecond: rate, debtMax: DEBT_SECONDS_MAX * rate };
       this.#credit = rate === 0 ? null : new TokenBucket(options, this.#dependencies.clock);
+      this.#overtaking = new OvertakingAllowance(rate, this.#dependencies.clock);
       this.#timer?.[Symbol.dispose]();
       this.#timer = null;
       this.#beginNext();
     }
   }
 
+  /** Admits a call if it need not wait, and otherwise returns false. */
+  tryEnter(bytes: number): boolean {
+    const isFree = this.#waiters.size === 0 && this.#isFree();
+    if (isFree) {
+      this.#begin(bytes);
+    }
+    return isFree;
+  }
+
   /**
    * Admits a call. Returns null if the call may begin at once, and otherwise a promise that
-   * resolves when it may. `leave` must be called when an admitted call ends.
+   * resolves when it may. `leave` must be called when an admitted call ends. A call that gets
+   * an allowance must also charge its response to that allowance, and leave it.
    *
    * @throws RpcError RESOURCE_EXHAUSTED if the queue is full. The promise rejects with the same
    * error if the wait is too long.
    */
-  enter(bytes: number, { deadlineMs }: { readonly deadlineMs: number }): Promise<void> | null {
-    if (this.#waiters.size === 0 && this.#isFree()) {
-      this.#begin(bytes);
+  enter(
+    bytes: number,
+    { deadlineMs, isSmall = false }: { readonly deadlineMs: number; readonly isSmall?: boolean },
+  ): Promise<Admission> | null {
+    if (this.tryEnter(bytes)) {
       return null;
     }
-    if (this.#waitingBytes >= WAITING_BYTES_MAX) {
+    this.#isBehindLarge = !isSmall || (this.#isBehindLarge && this.#waiters.size > 0);
+    const isFull = this.#waitingBytes >= WAITING_BYTES_MAX;
+    if (isSmall && this.#tryOvertake(bytes, { isLastChance: isFull })) {
+      this.#begin(bytes);
+      return Promise.resolve(this.#overtaking);
+    }
+    if (isFull) {
       throw this.#refusal();
     }
     const { clock, timers } = this.#dependencies;
-    const untilMs = waitDeadlineMs(clock.now(), deadlineMs);
-    return this.#wait(bytes, (fail) => timers.add(untilMs, () => fail(this.#refusal())));
+    return this.#wait(bytes, ({ begin, fail }) =>
+      timers.add(waitDeadlineMs(clock.now(), deadlineMs), () => {
+        if (isSmall && this.#tryOvertake(bytes, { isLastChance: true })) {
+          begin(this.#overtaking);
+        } else {
+          fail(this.#refusal());
+        }
+      }),
+    );
   }
 
   leave(): void {
@@ -110,12 +152,10 @@ export class CallLimit {
    * @throws the signal's abort reason.
    */
   async pass(bytes: number, call: { readonly signal: AbortSignal }): Promise<void> {
-    if (this.#waiters.size === 0 && this.#isFree()) {
-      this.#begin(bytes);
-    } else {
+    if (!this.tryEnter(bytes)) {
       const { signal } = call;
       signal.throwIfAborted();
-      await this.#wait(bytes, (fail) => onAbort(signal, () => fail(signal.reason)));
+      await this.#wait(bytes, ({ fail }) => onAbort(signal, () => fail(signal.reason)));
     }
     this.leave();
   }
@@ -125,7 +165,7 @@ export class CallLimit {
    * if the user was within its rate before.
    */
   chargeRequest(bytes: number): boolean {
-    return this.#spend(1 + bytes / BYTES_A_CALL) > 0;
+    return this.#spend(callsOf(bytes)) > 0;
   }
 
   /** Charges the bytes of a response against the user's rate limit. */
@@ -133,28 +173,39 @@ export class CallLimit {
     this.#spend(bytes / BYTES_A_CALL);
   }
 
-  async #wait(bytes: number, limit: (fail: (error: unknown) => void) => Disposable): Promise<void> {
+  #tryOvertake(bytes: number, chance: { readonly isLastChance: boolean }): boolean {
+    const credit = this.#credit?.refill() ?? Infinity;
+    this.#isBehindLarge ||= credit < -callsOf(SMALL_BYTES_MAX);
+    // A user that has credit is only waiting for its slow calls to end.
+    const mayOvertake = this.#isBehindLarge || credit > 0;
+    return mayOvertake && this.#overtaking?.tryEnter(callsOf(bytes), chance) === true;
+  }
+
+  async #wait(bytes: number, limit: (waiter: Waiter) => Disposable): Promise<Admission> {
     const { clock } = this.#dependencies;
     const startMs = clock.now();
     const key = this.#waiters.nextKey();
-    await new Promise<void>((resolve, reject) => {
+    return await new Promise<Admission>((resolve, reject) => {
       const end = (): void => {
         this.#waiters.delete(key);
         this.#waitingBytes -= CALL_BYTES + bytes;
         this.delayedMs += clock.now() - startMs;
         limiting[Symbol.dispose]();
       };
-      const limiting = limit((error) => {
-        end();
-        reject(error);
-      });
-      const begin = (): void => {
-        end();
-        this.#begin(bytes);
-        resolve();
+      const waiter: Waiter = {
+        begin: (admission) => {
+          end();
+          this.#begin(bytes);
+          resolve(admission);
+        },
+        fail: (error) => {
+          end();
+          reject(error);
+        },
       };
+      const limiting = limit(waiter);
       this.#waitingBytes += CALL_BYTES + bytes;
-      this.#waiters.set(key, { begin });
+      this.#waiters.set(key, waiter);
       this.#beginNext();
     });
   }
@@ -178,7 +229,7 @@ export class CallLimit {
 
   #begin(bytes: number): void {
     this.#running += 1;
-    this.#spend(1 + bytes / BYTES_A_CALL);
+    this.#spend(callsOf(bytes));
   }
 
   /** Returns the credit that the user had before. */

@@ -7,6 +7,7 @@ import { ERROR_CODE } from "../http2/protocol.ts";
 import type { RequestHeaders } from "../http2/request-headers.ts";
 import { CALL_BYTES, type RequestMemory } from "../request-memory.ts";
 import { RPC_CODE, RpcError } from "../rpc-error.ts";
+import type { ReadCheck } from "../unread-limit.ts";
 import { PIECES_MAX } from "../stream-call.ts";
 import type { HttpExchange, HttpHead } from "./http-exchange.ts";
 
@@ -121,6 +122,18 @@ export class Http2Exchange implements HttpExchange, Http2StreamListener {
     } else {
       this.#closedCallbacks.push(callback);
     }
+  }
+
+  get sentBytes(): number {
+    return this.#stream.sentBytes ?? 0;
+  }
+
+  get isPaused(): boolean {
+    return this.#stream.isPaused === true;
+  }
+
+  abortResponse(): ReadCheck | null {
+    return this.#stream.abortResponse();
   }
 
   destroyConnection(): void {

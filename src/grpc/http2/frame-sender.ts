@@ -1,5 +1,6 @@
 import { NumberMap } from "../../utils/number-map.ts";
 import { DATA_FRAME_BYTES_MAX, OUTPUT_HIGH_BYTES } from "../limits.ts";
+import type { ReadCheck } from "../unread-limit.ts";
 import type { FrameOutput } from "./frame-output.ts";
 import { type HeaderBlock, HpackEncoder } from "./hpack-encoder.ts";
 import { connectionError, streamError } from "./http2-error.ts";
@@ -188,7 +189,17 @@ export class FrameSender {
     this.#output.afterWrite(callback);
   }
 
-  /** Discards the unsent response data of a stream that was closed. */
+  /** A connection is read if its socket takes the present frames and its window lets data pass. */
+  beginReadCheck(): ReadCheck {
+    const sentBefore = this.#sentBytes;
+    let isWritten = false;
+    this.#output.afterWrite(() => {
+      isWritten = true;
+    });
+    return () => isWritten && (this.#window > 0 || this.#sentBytes > sentBefore);
+  }
+
+  /** Discards the unsent response data of a stream that was closed or aborted. */
   forget(stream: Http2Stream): void {
     this.#ready.delete(stream.id);
     this.#queuedBytes -= stream.queuedBytes;

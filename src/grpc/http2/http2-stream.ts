@@ -1,6 +1,6 @@
-import type { ResponseReader } from "../unread-limit.ts";
+import type { ReadCheck, ResponseReader } from "../unread-limit.ts";
 import type { HeaderBlock } from "./hpack-encoder.ts";
-import type { Http2ErrorCode } from "./protocol.ts";
+import { ERROR_CODE, type Http2ErrorCode } from "./protocol.ts";
 
 /**
  * Receives a request and answers it. It is called synchronously while the socket is read, and must
@@ -63,6 +63,8 @@ export interface ResponseStream extends ResponseReader {
   /** Sends a response that has headers but no body. */
   respondAndEnd(block: HeaderBlock): void;
   reset(code: Http2ErrorCode): void;
+  /** Drops the unsent data, and then resets the stream unless `sendStatus` has ended it. */
+  abortResponse(sendStatus?: () => void): ReadCheck | null;
   /** Reopens the client's flow control window by this many processed bytes of the request. */
   consume(bytes: number): void;
   /**
@@ -89,6 +91,8 @@ export interface StreamSender {
   write(stream: Http2Stream, part: { readonly head: Uint8Array; readonly body: Uint8Array }): void;
   afterWrite(callback: () => void): void;
   end(stream: Http2Stream, trailers: HeaderBlock | null): void;
+  forget(stream: Http2Stream): void;
+  beginReadCheck(): ReadCheck;
 }
 
 /** The parts of a connection that all of its streams share. */
@@ -177,6 +181,10 @@ export class Http2Stream implements ResponseStream {
     return this.sendWindow > 0 ? this.#sender.sentBytes : this.sentBytes;
   }
 
+  get isPaused(): boolean {
+    return this.queuedBytes > 0 && this.sendWindow <= 0;
+  }
+
   listen(listener: Http2StreamListener): void {
     this.listener = listener;
   }
@@ -217,6 +225,17 @@ export class Http2Stream implements ResponseStream {
     if (!this.isClosed) {
       this.#owner.reset(this, code);
     }
+  }
+
+  abortResponse(sendStatus?: () => void): ReadCheck {
+    // Closing a stream runs its listeners, which must not reenter a budget that is evicting it.
+    queueMicrotask(() => {
+      this.#sender.forget(this);
+      this.ending = null;
+      sendStatus?.();
+      this.reset(ERROR_CODE.INTERNAL_ERROR);
+    });
+    return this.#sender.beginReadCheck();
   }
 
   consume(bytes: number): void {

@@ -148,6 +148,32 @@ it("holds the memory of answers that no client takes until the clients are gone,
   await eventually(async () => expect(await bytesInFlight(node)).toBe(0));
 });
 
+it.each([
+  ["RangeStream", VALUES],
+  ["Range", VALUES / 2],
+])("ends only paused calls of %s when a list needs their memory", async (method, values) => {
+  const node = await start(await newFolder(), ["--request-timeout-ms=240000"]);
+  await putValues(node, values);
+  const probe = node.connect("client");
+  const path = `/etcdserverpb.KV/${method}`;
+  const trailers: object[] = [];
+  for (let count = 0; count < 6; count += 1) {
+    probe
+      .request(path)
+      .on("error", () => undefined)
+      .on("trailers", (fields) => trailers.push(fields))
+      .end(RANGE.body);
+  }
+
+  expect((await probe.send(path, RANGE.body)).code).toBe(CODE.ok);
+
+  expect(trailers[0]).toMatchObject({ "grpc-status": "14" });
+  expect(trailers[0]).not.toHaveProperty("raft-not-done");
+  await eventually(() => expect(node.process.logLines.join()).toMatch(/"timeoutMs":3000\b/));
+  probe.close();
+  await eventually(async () => expect(await bytesInFlight(node)).toBe(0));
+});
+
 fullOnly?.it(
   "answers with a hundred megabytes within its memory limit, to several clients in turn",
   async () => {

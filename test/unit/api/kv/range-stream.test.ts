@@ -224,7 +224,7 @@ describe("RangeStream", () => {
     expect(long.longRangeBudget.used).toBe(0);
   });
 
-  it("disconnects a client that takes nothing of it", async () => {
+  it("is ended if its client takes nothing of it", async () => {
     const context = fakeContext({});
     const stream = streamOf(long, ALL, context);
     await stream.next();
