@@ -88,15 +88,21 @@ describe("an answer in parts", () => {
     expect(read).toBeLessThan(PARTS_AHEAD_MAX);
   });
 
-  it("ends with the connection of a client that takes nothing", async () => {
+  it("fails alone if its client takes nothing", async () => {
     const stream = ask();
     stream.on("error", () => undefined);
+    const trailers = new Promise((resolve) => stream.once("trailers", resolve));
     await eventually(() => expect(read).toBeGreaterThan(0));
-    await eventually(() => {
-      clock.advance(30_020);
-      expect(probe.session.closed || probe.session.destroyed).toBe(true);
-    });
-    await eventually(() => expect(isOver).toBe(true));
+    for (let second = 0; second < 45; second += 1) {
+      clock.advance(1000);
+      // Other calls go on, which also keeps the connection from counting as silent.
+      const other = await answerOf(probe.request("/test.Large/None").end());
+      expect(other.code).toBe(CODE.unimplemented);
+    }
+    expect(isOver).toBe(true);
+    expect(await trailers).toMatchObject({ "grpc-status": "14" });
+    read = 0;
+    expect((await answerOf(ask())).code).toBe(CODE.ok);
   });
 
   it("is not taken for a whole one where a part cannot be read", async () => {

@@ -423,7 +423,7 @@ describe("the gRPC front", () => {
     await eventually(() => expect(isEnded).toBe(true));
   });
 
-  it("closes the connection of a client that does not take an answer that memory is held for", async () => {
+  it("ends only the call of a client that does not take an answer that memory is held for", async () => {
     let isEnded = false;
     let isGiven = false;
     const { port, client, clock } = await start([
@@ -442,7 +442,6 @@ describe("the gRPC front", () => {
     const session = connectHttp2(`http://127.0.0.1:${port}`);
     cleanups.push(() => session.destroy());
     session.on("error", () => undefined);
-    const closed = new Promise((resolve) => session.once("close", resolve));
     const stream = session.request({
       ":method": "POST",
       ":path": "/test.Service/Large",
@@ -450,6 +449,7 @@ describe("the gRPC front", () => {
       te: "trailers",
     });
     stream.on("error", () => undefined);
+    const trailers = new Promise((resolve) => stream.once("trailers", resolve));
     stream.end(Buffer.from([0, 0, 0, 0, 0]));
     // Headers come, and nobody reads on.
     await new Promise((resolve) => stream.once("response", resolve));
@@ -460,8 +460,10 @@ describe("the gRPC front", () => {
     expect(isEnded).toBe(false);
     clock.advance(1_020);
 
-    await closed;
+    expect(await trailers).toMatchObject({ "grpc-status": "14" });
     await eventually(() => expect(isEnded).toBe(true));
+    clock.advance(5_020);
+    expect(await new Promise((resolve) => session.ping(resolve))).toBeNull();
     expect((await call(client, "Echo")).toString()).toBe("q");
   });
 
