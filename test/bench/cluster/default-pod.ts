@@ -1,4 +1,5 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { API_GROUP, API_VERSION, KIND } from "../../../src/gen/raftcluster.js";
 import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
 import {
@@ -26,7 +27,7 @@ export interface DefaultPod {
 }
 
 /** By the operator's own code, so that a new default is measured from its first day on. */
-export function defaultPod(spec: object = {}): DefaultPod {
+export function defaultPod(spec: object = {}, program: string | null = null): DefaultPod {
   const name = "bench";
   const apiVersion = `${API_GROUP}/${API_VERSION}`;
   const parsed = parseManifest({ apiVersion, kind: KIND, metadata: { name }, spec });
@@ -49,7 +50,7 @@ export function defaultPod(spec: object = {}): DefaultPod {
   return {
     args: [...withoutPlace(container.args ?? []), `--memory-limit-mb=${memoryMib}`],
     environment: {
-      ...imageEnvironment(),
+      ...imageEnvironment(program),
       ...own,
       // The pod's own come last, and win.
       NODE_OPTIONS: [...heapFlagsIn(memoryMib), own["NODE_OPTIONS"] ?? ""].join(" ").trim(),
@@ -59,8 +60,14 @@ export function defaultPod(spec: object = {}): DefaultPod {
   };
 }
 
-export function imageEnvironment(): Readonly<Record<string, string>> {
-  const dockerfile = readFileSync(new URL("../../../Dockerfile", import.meta.url), "utf8");
+/**
+ * Returns the variables that the image sets. A `dist/cli/raft-node.js` in another checkout gets the
+ * variables of that checkout's Dockerfile, so that a comparison of builds includes their images.
+ */
+export function imageEnvironment(program: string | null = null): Readonly<Record<string, string>> {
+  const ours = new URL("../../../Dockerfile", import.meta.url);
+  const theirs = program === null ? ours : resolve(program, "../../../Dockerfile");
+  const dockerfile = readFileSync(existsSync(theirs) ? theirs : ours, "utf8");
   const [, settings = ""] = /^ENV (.*)$/m.exec(dockerfile) ?? [];
   return Object.fromEntries(
     [...settings.matchAll(/(\w+)=(\S+)/g)].map(([, name = "", value = ""]) => [name, value]),

@@ -1,3 +1,4 @@
+import { PROGRESS_INTERVAL_MS } from "../../../src/api/watch/watch-hub.ts";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { ByteReader } from "../../../src/utils/bytes.ts";
 import { EtcdProcess, type EtcdProgram } from "../../support/etcd-process.ts";
@@ -20,6 +21,11 @@ interface ClusterOptions {
  * history, which a long run fills.
  */
 export const QUOTA_BYTES: number = 8 * 1024 ** 3;
+
+/** These options make etcd notify silent watches of its progress as often as our members do. */
+export const PROGRESS_ARGS: readonly string[] = [
+  `--watch-progress-notify-interval=${PROGRESS_INTERVAL_MS}ms`,
+];
 
 const PROMOTION_MS_MAX: number = 30 * 60_000;
 

@@ -7,7 +7,7 @@ export interface Figure<Found> {
   readonly digits: number;
 }
 
-/** A line for each figure, a column for each subject, and what the first is to the second. */
+/** A line for each figure, a column for each subject, and the ratio of each pair of subjects. */
 export function formatFigures<Found extends { readonly name: string }>(
   title: string,
   {
@@ -18,14 +18,19 @@ export function formatFigures<Found extends { readonly name: string }>(
     readonly figures: readonly Figure<Found>[];
   },
 ): string {
-  const [first, second] = subjects;
+  const pairs = subjects.flatMap((left, at) =>
+    subjects.slice(at + 1).map((right) => ({ left, right })),
+  );
   const lines = figures.map(({ what, of, digits }) => {
-    const ratio = first === undefined || second === undefined ? Number.NaN : of(first) / of(second);
+    const ratios =
+      pairs.length === 0 ? [Number.NaN] : pairs.map(({ left, right }) => of(left) / of(right));
     return [
       what,
       ...subjects.map((found) => of(found).toFixed(digits)),
-      Number.isFinite(ratio) ? ratio.toFixed(2) : "-",
+      ...ratios.map((ratio) => (Number.isFinite(ratio) ? ratio.toFixed(2) : "-")),
     ];
   });
-  return formatTable([[title, ...subjects.map(({ name }) => name), "ratio"], ...lines]);
+  const heads =
+    pairs.length > 1 ? pairs.map(({ left, right }) => `${left.name}/${right.name}`) : ["ratio"];
+  return formatTable([[title, ...subjects.map(({ name }) => name), ...heads], ...lines]);
 }

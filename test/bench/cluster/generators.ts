@@ -47,6 +47,13 @@ export type GoGenerator =
   | { readonly kind: "built"; readonly generator: Generator }
   | { readonly kind: "absent"; readonly reason: string };
 
+/** Builds a package of the Go module into the folder, and returns the program's path. */
+export async function buildGoProgram(name: string, folder: string): Promise<string> {
+  const program = join(folder, name);
+  await promisify(execFile)("go", ["build", "-o", program, `./${name}`], { cwd: GO_MODULE });
+  return program;
+}
+
 /** etcd's own client library, which is what most users have. */
 export async function buildGoGenerator(folder: string): Promise<GoGenerator> {
   const program = join(folder, "load-go");

@@ -15,7 +15,7 @@
  *                            mixed-1k         as many gets as puts of 1,000 B
  *                            watched          puts to one key with 100 watches; only by go
  *                            renew            leases renewed, each time on a new stream
- *                            failover, watches, leases, keys, objects, join, tenants
+ *                            failover, watches, leases, keys, objects, join, everyday, tenants
  *     --short              a few minutes, to see that it works: no figures to keep
  *     --single             one member each, and no failover
  *     --tls                clients and members connect by TLS, in both clusters
@@ -37,6 +37,13 @@
  *     --rollouts N         100 simulated Kubernetes nodes with five pods each, whose Deployments
  *                          roll for a minute under a real API server, scheduler and controller
  *                          manager; only measured when asked for
+ *     --everyday           the writes and watches of a control plane, and then the idle cluster;
+ *                          needs Go and Linux. --seconds is the time of the measured writes; 90
+ *     --rate N             its writes a second; 85
+ *     --warm-seconds N     the time of its writes before they are measured; 90
+ *     --idle-seconds N     the time for which its idle cluster is measured; 30
+ *     --preheat N          everyday writes that each store serves first, without pauses; 0. It is
+ *                          for --everyday, --control-plane, --rollouts and --tenants, and needs Go
  *     --tenants N,N,...    20, 40 and 80 control planes on three members with 1 GiB, by TLS, for
  *                          20 seconds each; needs Go. Without --only, those of these that are
  *                          given are measured alone
@@ -70,9 +77,12 @@ import { formatControlPlane, measureControlPlane } from "./control-plane.ts";
 import { withDefaults } from "../../support/raft-node-process.ts";
 import { defaultPod } from "./default-pod.ts";
 import { AUTHORITY_VARIABLE } from "./endpoint.ts";
-import { EtcdCluster } from "./etcd.ts";
+import { EtcdCluster, PROGRESS_ARGS } from "./etcd.ts";
+import { preheat } from "./everyday/load.ts";
+import { measureEveryday } from "./everyday/measure.ts";
+import { formatEveryday } from "./everyday/report.ts";
 import { runFailovers } from "./failover.ts";
-import { buildGoGenerator, type Generator, NODE_GENERATOR } from "./generators.ts";
+import { buildGoGenerator, buildGoProgram, type Generator, NODE_GENERATOR } from "./generators.ts";
 import { formatJoin, type JoinFigures, measureJoin } from "./join.ts";
 import { formatKeys, measureKeys } from "./keys.ts";
 import { formatLeases, measureLeases } from "./leases.ts";
@@ -106,17 +116,28 @@ interface Bench {
   /** For members and clients; null for plaintext. */
   readonly tlsDir: string | null;
   readonly generators: readonly Generator[];
+  /** Builds the generator of the everyday load on first use, and returns its path. */
+  readonly everydayGenerator: () => Promise<string>;
   /** For people; programs get all at the end. */
   readonly say: (line: string) => void;
   /** Reports a failure, after which the benchmark goes on. */
   readonly fail: (sentence: string) => void;
 }
 
+async function preheatIfAsked(bench: Bench, subject: Subject): Promise<void> {
+  const { preheatWrites } = bench.options;
+  if (preheatWrites > 0) {
+    await preheat(await bench.everydayGenerator(), subject, preheatWrites);
+  }
+}
+
 /** Starts members on fresh volumes, and stops them whatever happens. */
 async function withSubjects<Found>(
-  { options, tlsDir, fail }: Bench,
+  bench: Bench,
   use: (subjects: readonly Subject[]) => Promise<Found>,
+  etcdArgs: readonly string[] = [],
 ): Promise<Found> {
+  const { options, tlsDir, fail } = bench;
   const { isSingle, programs, nodeArgs, runtimeFlags, hasEtcd } = options;
   const members = isSingle ? 1 : 3;
   const subjects: Subject[] = [];
@@ -130,8 +151,9 @@ async function withSubjects<Found>(
     const etcd = hasEtcd ? findEtcd() : null;
     if (etcd !== null) {
       const wrapper = slowSyncsWrapper(options.syncMs, "etcd");
-      subjects.push(await EtcdCluster.start({ members, tlsDir, wrapper }, etcd));
+      subjects.push(await EtcdCluster.start({ members, tlsDir, wrapper, args: etcdArgs }, etcd));
     }
+    await Promise.all(subjects.map((subject) => preheatIfAsked(bench, subject)));
     return await use(subjects);
   } finally {
     await Promise.all(subjects.map((subject) => subject.stop()));
@@ -333,10 +355,12 @@ async function main(options: BenchOptions): Promise<number> {
     if (options.hasEtcd) {
       warnOfEtcd();
     }
+    let everydayGenerator: Promise<string> | undefined;
     const bench: Bench = {
       options,
       fail,
       generators: await prepareGenerators(options, folder),
+      everydayGenerator: () => (everydayGenerator ??= buildGoProgram("everyday", folder)),
       tlsDir: options.hasTls ? await createTlsDir(folder) : null,
       say: (line) => {
         if (!options.isJson) {
@@ -370,11 +394,25 @@ async function main(options: BenchOptions): Promise<number> {
     for (const { name, count } of options.scales) {
       await attempt(name, () => SCALES[name](bench, count));
     }
-    const { tenants, neighbours, programs, nodeArgs: args, runtimeFlags } = options;
+    const { everyday, tenants, neighbours, programs, nodeArgs: args, runtimeFlags } = options;
+    if (everyday !== null) {
+      await attempt("everyday", async () => {
+        const generator = await bench.everydayGenerator();
+        const found = await withSubjects(
+          bench,
+          (subjects) => measureEveryday(generator, subjects, everyday),
+          PROGRESS_ARGS,
+        );
+        bench.say(`\n${formatEveryday(found)}`);
+        return found;
+      });
+    }
     if (tenants !== null) {
       await attempt("tenants", async () => {
         bench.say(`\n${describeModel(modelOf(tenants.model))}`);
-        const found = await measureTenants(tenants, options);
+        const found = await measureTenants(tenants, options, (subject) =>
+          preheatIfAsked(bench, subject),
+        );
         bench.say(`\n${found.map(formatTenants).join("\n\n")}`);
         if (found[0]?.steps.some((step) => step.failures > 0) === true) {
           failures.push("calls of our tenants failed");

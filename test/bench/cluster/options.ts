@@ -1,5 +1,6 @@
 import { parseArgs } from "node:util";
 import { type Operation, OPERATION_NAMES } from "./calls.ts";
+import type { EverydayOptions } from "./everyday/measure.ts";
 import { GENERATOR_NAMES, type GeneratorName } from "./generators.ts";
 import { BEHAVIOUR_NAMES } from "./neighbours/behaviours.ts";
 import type { NeighbourOptions } from "./neighbours/run.ts";
@@ -20,8 +21,9 @@ export const SCALE_NAMES = [
 ] as const;
 export type ScaleName = (typeof SCALE_NAMES)[number];
 
-const PART_NAMES = [...OPERATION_NAMES, "failover", ...SCALE_NAMES, "tenants"] as const;
+const PART_NAMES = [...OPERATION_NAMES, "failover", ...SCALE_NAMES, "everyday", "tenants"] as const;
 const WITH_API_SERVER: readonly string[] = ["control-plane", "rollouts"];
+const WITH_PREHEAT: readonly string[] = ["everyday", ...WITH_API_SERVER, "tenants"];
 const TARGETS = ["leader", "all"] as const;
 
 export interface BenchOptions {
@@ -34,6 +36,10 @@ export interface BenchOptions {
   readonly neighbours: NeighbourOptions | null;
   /** Null if tenants are not measured. */
   readonly tenants: TenantOptions | null;
+  /** Null if the everyday load is not measured. */
+  readonly everyday: EverydayOptions | null;
+  /** The number of writes that each store serves before it is measured. */
+  readonly preheatWrites: number;
   readonly rounds: number;
   readonly seconds: number;
   /** Null for those that each operation is usually measured with. */
@@ -63,6 +69,9 @@ const FULL = {
   "control-plane": "2000",
   rollouts: "100",
   tenants: "20,40,80",
+  rate: "85",
+  "warm-seconds": "90",
+  "idle-seconds": "30",
 };
 /** To see that everything works: too little for figures. */
 const SHORT: typeof FULL = {
@@ -77,6 +86,9 @@ const SHORT: typeof FULL = {
   "control-plane": "20",
   rollouts: "5",
   tenants: "1,2",
+  rate: "85",
+  "warm-seconds": "1",
+  "idle-seconds": "1",
 };
 
 /** In five seconds, the quiet tenant makes 200 calls of each kind. */
@@ -84,6 +96,8 @@ const NEIGHBOUR_SECONDS = 5;
 
 /** This is a multiple of the progress interval, and gives a p99 more than a thousand calls. */
 const TENANT_SECONDS = 20;
+
+const EVERYDAY_SECONDS = 90;
 
 const SHORT_CLIENTS = "1,64";
 
@@ -122,6 +136,11 @@ function read(args: readonly string[]): BenchOptions {
       rollouts: { type: "string" },
       "sync-ms": { type: "string", default: "0" },
       tenants: { type: "string" },
+      everyday: { type: "boolean" },
+      rate: { type: "string" },
+      "warm-seconds": { type: "string" },
+      "idle-seconds": { type: "string" },
+      preheat: { type: "string", default: "0" },
       model: { type: "string" },
       neighbours: { type: "boolean", default: false },
       rows: { type: "string" },
@@ -136,9 +155,17 @@ function read(args: readonly string[]): BenchOptions {
   const defaults = values.short ? SHORT : FULL;
   const clients = values.clients ?? (values.short ? SHORT_CLIENTS : null);
   const count = (name: keyof typeof FULL): number =>
-    countOf(name, values[name] ?? defaults[name], name === "kills" ? 0 : 1);
+    countOf(
+      name,
+      values[name] ?? defaults[name],
+      name === "kills" || name === "warm-seconds" ? 0 : 1,
+    );
+  const secondsOr = (usual: number): number =>
+    values.seconds === undefined && !values.short ? usual : count("seconds");
   // Who says how many watches wants to see watches.
-  const counted = [...SCALE_NAMES, "tenants" as const].filter((name) => values[name] !== undefined);
+  const counted = ([...SCALE_NAMES, "everyday", "tenants"] as const).filter(
+    (name) => values[name] !== undefined,
+  );
   const parts =
     values.only === undefined
       ? counted.length > 0 || values.neighbours
@@ -160,7 +187,7 @@ function read(args: readonly string[]): BenchOptions {
     variants: namesOf("variants", values.variants ?? VARIANTS.join(","), VARIANTS).filter(
       (variant) => variant !== "etcd" || !values["no-etcd"],
     ),
-    seconds: values.seconds === undefined && !values.short ? NEIGHBOUR_SECONDS : count("seconds"),
+    seconds: secondsOr(NEIGHBOUR_SECONDS),
   };
   if (neighbours.variants.length === 0) {
     throw new Error(
@@ -176,9 +203,26 @@ function read(args: readonly string[]): BenchOptions {
   const tenants = {
     counts: [...new Set(counts)].sort((left, right) => left - right),
     model: namesOf("model", values.model ?? "recorded", MODEL_NAMES)[0] ?? "recorded",
-    seconds: values.seconds === undefined && !values.short ? TENANT_SECONDS : count("seconds"),
+    seconds: secondsOr(TENANT_SECONDS),
+  };
+  const hasEveryday = values.everyday === true || parts.includes("everyday");
+  if (
+    !hasEveryday &&
+    (values.rate ?? values["warm-seconds"] ?? values["idle-seconds"]) !== undefined
+  ) {
+    throw new Error(
+      "--rate, --warm-seconds and --idle-seconds belong to --everyday: add that option",
+    );
+  }
+  const everyday = {
+    rate: count("rate"),
+    warmSeconds: count("warm-seconds"),
+    seconds: secondsOr(EVERYDAY_SECONDS),
+    idleSeconds: count("idle-seconds"),
   };
   return {
+    everyday: hasEveryday ? everyday : null,
+    preheatWrites: preheatOf(values.preheat, values.neighbours ? ["neighbours"] : parts),
     tenants: parts.includes("tenants") ? tenants : null,
     neighbours: values.neighbours ? neighbours : null,
     operations: OPERATION_NAMES.filter((name) => parts.includes(name)),
@@ -202,6 +246,17 @@ function read(args: readonly string[]): BenchOptions {
     hasEtcd: !values["no-etcd"],
     isJson: values.json,
   };
+}
+
+function preheatOf(text: string, parts: readonly string[]): number {
+  const writes = countOf("preheat", text, 0);
+  const other = parts.find((name) => !WITH_PREHEAT.includes(name));
+  if (writes > 0 && other !== undefined) {
+    throw new Error(
+      `--preheat works only with --${WITH_PREHEAT.join(", --")}, but this run measures ${other}`,
+    );
+  }
+  return writes;
 }
 
 function countOf(name: string, text: string, min: number): number {

@@ -59,7 +59,7 @@ export class OurCluster implements Subject {
 
   static async start(options: OurOptions): Promise<OurCluster> {
     const { args, program, runtimeFlags, tlsDir, wrapper = [] } = options;
-    const pod = defaultPod(options.spec);
+    const pod = defaultPod(options.spec, program);
     const first = await RaftCluster.bootstrap({
       clusterId: CLUSTER_ID,
       isDirect: true,

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 
 /** USER_HZ, which is 100 on every Linux that Node.js runs on. */
 const CLOCK_TICKS_PER_SECOND = 100;
@@ -21,6 +21,28 @@ export function cpuSeconds(pid: number): number | null {
   }
   const fields = statFields(path);
   return (Number(fields[11]) + Number(fields[12])) / CLOCK_TICKS_PER_SECOND;
+}
+
+export interface ThreadUsage {
+  readonly cpuMs: number;
+  /** How often a thread was put on a core. */
+  readonly switches: number;
+}
+
+/**
+ * Adds up what the present threads of these processes have used, on Linux. The scheduler counts
+ * nanoseconds, whereas the ticks of `cpuSeconds` are too coarse for an idle member.
+ */
+export function threadUsage(pids: readonly number[]): ThreadUsage {
+  const usage = { cpuMs: 0, switches: 0 };
+  for (const pid of pids) {
+    for (const thread of readdirSync(`/proc/${pid}/task`)) {
+      const fields = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, "utf8").split(" ");
+      usage.cpuMs += Number(fields[0]) / 1e6;
+      usage.switches += Number(fields[2]);
+    }
+  }
+  return usage;
 }
 
 /** What a process has written to files so far. NaN where the machine does not tell. */

@@ -1,6 +1,9 @@
-import { describe, expect, it } from "vitest";
+import { rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { defaultPod, heapFlagsIn } from "../../bench/cluster/default-pod.ts";
 import { withDefaults } from "../../support/raft-node-process.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 import { parseNodeOptions } from "../../../src/process/options.ts";
 
 const PLACE = ["--data-dir=/data", "--admin-token-file=/token"];
@@ -26,6 +29,18 @@ describe("the pod that the bench measures", () => {
     expect(pod.args).toEqual(
       expect.arrayContaining(["--tick-ms=50", "--connections-max=777", "--memory-limit-mb=512"]),
     );
+  });
+
+  it("gives another build the environment of its own image, if it has a Dockerfile", async () => {
+    const checkout = await createTempFolder("bench-checkout-");
+    onTestFinished(() => rm(checkout, { recursive: true }));
+    const program = join(checkout, "dist/cli/raft-node.js");
+    expect(defaultPod({}, program).environment).toEqual(defaultPod().environment);
+
+    await writeFile(join(checkout, "Dockerfile"), "FROM scratch\nENV MALLOC_ARENA_MAX=7\n");
+
+    expect(defaultPod({}, program).environment).toMatchObject({ MALLOC_ARENA_MAX: "7" });
+    expect(defaultPod({}, program).environment).not.toHaveProperty("NODE_ENV");
   });
 
   it("plans with 1 GiB where a pod has no limit", () => {

@@ -17,6 +17,8 @@ describe("the options of the bench", () => {
         { name: "join", count: 3000 },
       ],
       tenants: { counts: [20, 40, 80], model: "recorded", seconds: 20 },
+      everyday: { rate: 85, warmSeconds: 90, seconds: 90, idleSeconds: 30 },
+      preheatWrites: 0,
       target: "leader",
       hasEtcd: true,
     });
@@ -50,7 +52,28 @@ describe("the options of the bench", () => {
     expect(readOptions(["--single", "--only=failover"])).toMatchObject({ kills: 0 });
   });
 
+  it("measures the everyday load alone, for the given times", () => {
+    expect(
+      readOptions(["--everyday", "--warm-seconds=0", "--seconds=2", "--idle-seconds=3"]),
+    ).toMatchObject({
+      operations: [],
+      scales: [],
+      tenants: null,
+      everyday: { warmSeconds: 0, seconds: 2, idleSeconds: 3 },
+    });
+  });
+
+  it.each(["--everyday", "--rollouts=100", "--tenants=80"])(
+    "preheats the members of %s",
+    (part) => {
+      expect(readOptions([part, "--preheat=500"])).toMatchObject({ preheatWrites: 500 });
+    },
+  );
+
   it.each([
+    [["--only=put", "--preheat=5"], /--preheat works only with --everyday, .* measures put/],
+    [["--only=put", "--rate=5"], /belong to --everyday/],
+    [["--everyday", "--idle-seconds=0"], /--idle-seconds must be an integer from 1/],
     [["--only=put,range"], /--only must be of put, get, .*tenants, found "range"/],
     [["--tenants=20,x"], /--tenants must be an integer from 1 to \d+, found "x"/],
     [["--only=put", "--model=silent"], /--model selects the load of tenants/],

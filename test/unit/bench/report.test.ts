@@ -106,6 +106,19 @@ describe("the report of the bench", () => {
     );
   });
 
+  it("compares each of several builds with etcd", () => {
+    const subjects = Object.entries({ new: 30, old: 60, etcd: 20 }).map(([name, ms]) => ({
+      name,
+      ms,
+    }));
+    const figures = [{ what: "ms", of: ({ ms }: { ms: number }) => ms, digits: 0 }];
+
+    expect(formatFigures("", { subjects, figures }).split("\n")).toEqual([
+      "    new  old  etcd  new/old  new/etcd  old/etcd",
+      "ms   30   60    20     0.50      1.50      3.00",
+    ]);
+  });
+
   it("lines the figures of a part up, with the ratio of the first two", () => {
     const subjects = [
       { name: "ours", ms: 30 },

@@ -1,19 +1,18 @@
-import { execFile } from "node:child_process";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { findEtcd } from "../../../support/etcd-process.ts";
 import { createTempFolder } from "../../../support/temp-folder.ts";
 import { TestCa, writeCertificates } from "../../../support/test-certificates.ts";
 import { AUTHORITY_VARIABLE, TLS_SCHEME } from "../endpoint.ts";
-import { GO_MODULE } from "../generators.ts";
+import { GeneratorProcess } from "../generator-process.ts";
+import { buildGoProgram } from "../generators.ts";
 import type { BenchOptions } from "../options.ts";
 import { OurCluster } from "../ours.ts";
 import { cpuSeconds, memoryMib } from "../process-usage.ts";
 import { quantile, sum } from "../statistics.ts";
 import type { Subject } from "../subject.ts";
 import { type ModelName, modelOf } from "./model.ts";
-import { Replay } from "./replay.ts";
+import type { Replay } from "./replay.ts";
 import { type StepFigures, type StoreFigures, withSlopes } from "./report.ts";
 import { startEtcd, startOurs, type TenantStore } from "./stores.ts";
 
@@ -34,22 +33,23 @@ export interface TenantOptions {
 interface Run extends TenantOptions {
   readonly generator: string;
   readonly users: TestCa;
+  readonly preheat: (subject: Subject) => Promise<void>;
 }
 
 /** Replays control planes against one store after the other, and prints progress to stderr. */
 export async function measureTenants(
   options: TenantOptions,
   { programs, nodeArgs: args, runtimeFlags, hasEtcd }: BenchOptions,
+  preheat: Run["preheat"],
 ): Promise<readonly StoreFigures[]> {
   const folder = await createTempFolder("bench-tenants-");
   try {
-    const [tlsDir, generator] = [join(folder, "tls"), join(folder, "replay")];
-    await promisify(execFile)("go", ["build", "-o", generator, "./tenants"], { cwd: GO_MODULE });
+    const [tlsDir, generator] = [join(folder, "tls"), await buildGoProgram("tenants", folder)];
     const [members, users] = [await TestCa.create("members"), await TestCa.create("users")];
     const pair = await members.issue();
     await writeCertificates(tlsDir, { pair, trusted: [members], clientAuthorities: [users] });
     process.env[AUTHORITY_VARIABLE] = join(tlsDir, "ca.crt");
-    const run = { ...options, generator, users };
+    const run = { ...options, generator, users, preheat };
     const figures: StoreFigures[] = [];
     for (const [at, program] of (programs.length === 0 ? [null] : programs).entries()) {
       const name = at === 0 ? "ours" : `ours ${at + 1}`;
@@ -68,9 +68,14 @@ async function grow(store: TenantStore, run: Run): Promise<StoreFigures> {
   const { counts, seconds } = run;
   try {
     const names = Array.from({ length: Math.max(...counts) }, (_, at) => `tenant-${at}`);
+    // Once the tenants are declared, the store refuses clients without a certificate.
+    await run.preheat(subject);
     await store.declare(names);
     const endpoints = subject.members().map(({ endpoint }) => endpoint.replace(TLS_SCHEME, ""));
-    await using replay = new Replay(run.generator, { endpoints, model: modelOf(run.model) });
+    await using replay: Replay = new GeneratorProcess(run.generator, subject.name, {
+      endpoints,
+      model: modelOf(run.model),
+    });
     const steps: StepFigures[] = [];
     for (const tenants of counts) {
       console.error(`${subject.name}: connecting and warming up ${tenants} tenants`);

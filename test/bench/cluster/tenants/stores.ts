@@ -1,11 +1,10 @@
 import { raft } from "../../../../src/gen/proto.js";
-import { PROGRESS_INTERVAL_MS } from "../../../../src/api/watch/watch-hub.ts";
 import type { EtcdProgram } from "../../../support/etcd-process.ts";
 import type { RaftNodeProcess } from "../../../support/raft-node-process.ts";
 import { H2Connection } from "../../../support/h2-client.ts";
 import { tellPolicy } from "../../../support/tls-cluster.ts";
 import { connectionAddress } from "../endpoint.ts";
-import { EtcdCluster } from "../etcd.ts";
+import { EtcdCluster, PROGRESS_ARGS } from "../etcd.ts";
 import { OurCluster, type OurOptions } from "../ours.ts";
 import { settle, type Subject } from "../subject.ts";
 
@@ -29,8 +28,7 @@ export async function startOurs(options: Omit<OurOptions, "members">): Promise<T
 
 /** etcd has no tenants, so its clients use prefixes, and it checks no permissions. */
 export async function startEtcd(program: EtcdProgram, tlsDir: string): Promise<TenantStore> {
-  const args = [`--watch-progress-notify-interval=${PROGRESS_INTERVAL_MS}ms`];
-  const subject = await EtcdCluster.start({ members: 3, tlsDir, args }, program);
+  const subject = await EtcdCluster.start({ members: 3, tlsDir, args: PROGRESS_ARGS }, program);
   return { subject, declare: () => Promise.resolve(), clientPrefix: prefixOf };
 }
 
