@@ -269,7 +269,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving, Res
     return this.stream.progress;
   }
 
-  disconnectUnread(rule: UnreadRule): void {
+  endUnread(rule: UnreadRule): void {
     this.#unread.disconnect(this, this.path, rule);
   }
 

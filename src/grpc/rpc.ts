@@ -317,8 +317,8 @@ export class InnerContext implements RpcContext {
     this.#outer.onEnd(callback);
   }
 
-  disconnectUnread(rule: UnreadRule): void {
-    this.#outer.disconnectUnread(rule);
+  endUnread(rule: UnreadRule): void {
+    this.#outer.endUnread(rule);
   }
 }
 

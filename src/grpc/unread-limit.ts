@@ -59,7 +59,7 @@ export interface UnreadCall {
    * Ends the call, drops its unsent responses, and logs that. The other calls of its connection go
    * on, unless the client does not read the connection either.
    */
-  disconnectUnread(rule: UnreadRule): void;
+  endUnread(rule: UnreadRule): void;
   /** The bytes of the call's responses that the client has made room for, if that is known. */
   readonly takenBytes?: number | undefined;
   /** True while a response waits because the client has made no room for this particular call. */
@@ -79,7 +79,7 @@ export function disconnectIfUnread(call: UnreadCall, rule: UnreadRule, timers: T
       if ((call.takenBytes ?? 0) - bytesBefore >= STEADY_BYTES) {
         timer = wait();
       } else {
-        call.disconnectUnread(rule);
+        call.endUnread(rule);
       }
     });
   };
@@ -94,7 +94,7 @@ export function evictIfUnread(
   timers: Timers,
 ): Disposable {
   const timer = timers.after(UNREAD_MS.evictedResponse, () =>
-    reservation.setEvictable(() => call.disconnectUnread("evictedResponse")),
+    reservation.setEvictable(() => call.endUnread("evictedResponse")),
   );
   return {
     [Symbol.dispose]: () => {
@@ -120,7 +120,7 @@ export function giveWayIfPaused(
     pausedMs = hasStood ? pausedMs + PAUSE_CHECK_MS : 0;
     takenBytes = call.takenBytes;
     if (pausedMs >= UNREAD_MS.wantedResponse && reservation.isWanted) {
-      call.disconnectUnread("wantedResponse");
+      call.endUnread("wantedResponse");
     } else {
       timer = timers.after(PAUSE_CHECK_MS, check);
     }

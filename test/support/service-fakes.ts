@@ -32,7 +32,7 @@ export function fakeFairness(clock: Clock): FairBudgetDependencies & { readonly 
 
 export interface FakeContext extends RpcContext {
   readonly trailers: Record<string, string>;
-  /** True after `disconnectUnread`. */
+  /** True after `endUnread`. */
   isDestroyed: boolean;
   /** The call is over: its answer has left, or its client is gone. */
   end(): void;
@@ -63,7 +63,7 @@ export function fakeContext(options: {
       trailers[name] = value;
     },
     onEnd: (callback) => void endCallbacks.push(callback),
-    disconnectUnread: () => {
+    endUnread: () => {
       context.isDestroyed = true;
     },
     end: () => {

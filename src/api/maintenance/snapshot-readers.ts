@@ -87,7 +87,7 @@ export class SnapshotReaders {
         throw new RpcError(RPC_CODE.RESOURCE_EXHAUSTED, "etcdserver: too many requests");
       }
       this.#readers.delete(slow);
-      slow.call.disconnectUnread("slowSnapshot");
+      slow.call.endUnread("slowSnapshot");
     }
     this.#readers.add(reader);
     return reader;

@@ -168,7 +168,7 @@ export class LiveQueryStreams {
     const { clock, liveBudget } = this.#dependencies;
     const timer = clock.every(UNREAD_MS_MAX, () => {
       if ((liveBudget?.waiting ?? 0) > 0) {
-        context.disconnectUnread("evictedResponse");
+        context.endUnread("evictedResponse");
       }
     });
     return {

@@ -97,7 +97,7 @@ export class DeliveryGate {
   #batchEndMs: number | null = null;
   /** True while the memory is used up altogether, so that no party can have a permit. */
   #isFull = false;
-  #isDisconnecting = false;
+  #isCheckDue = false;
   /** The part of the memory in use that holds incomplete messages. */
   #incompleteBytes = 0;
 
@@ -162,7 +162,7 @@ export class DeliveryGate {
   /**
    * Takes back the caller's permit, and counts the message that it has built against the memory
    * limit for undelivered messages. Dispose of the result when the client has received the message.
-   * The client of `call` is disconnected if the memory is taken back before that.
+   * The call is ended if the memory is taken back before that.
    */
   leave(message: {
     readonly bytes: number;
@@ -182,7 +182,7 @@ export class DeliveryGate {
     }
     reservation.resize(bytes);
     if (bytes > 0) {
-      reservation.setEvictable(() => call.disconnectUnread("evictedWatchMessage"));
+      reservation.setEvictable(() => call.endUnread("evictedWatchMessage"));
     }
     const key = this.#held.nextKey();
     this.#held.set(key, { party: line.party, sinceMs: now, call });
@@ -281,7 +281,7 @@ export class DeliveryGate {
     // waits on behalf of everybody, or each released message would wake all parties in vain.
     const isForAll = !isLimited(party) || this.#memory.heldBy(party) === 0;
     this.#isFull = isForAll;
-    this.#disconnectLater();
+    this.#endUnreadLater();
     // The budget evicts only for a waiter that is within its share, and shares vanish as the memory
     // fills up. So a party that holds a little must claim memory from those that hold more.
     using _patience = clock.every(PATIENCE_MS, () => {
@@ -303,25 +303,25 @@ export class DeliveryGate {
     this.#admit();
   }
 
-  #disconnectLater(): void {
-    if (!this.#isDisconnecting) {
-      this.#isDisconnecting = true;
-      this.#dependencies.fairness.clock.after(UNREAD_MS.watchMessage, () => this.#disconnect());
+  #endUnreadLater(): void {
+    if (!this.#isCheckDue) {
+      this.#isCheckDue = true;
+      this.#dependencies.fairness.clock.after(UNREAD_MS.watchMessage, () => this.#endUnread());
     }
   }
 
-  /** Disconnects the clients that have stopped reading, if streams are waiting for their memory. */
-  #disconnect(): void {
-    this.#isDisconnecting = false;
+  /** Ends the streams that are no longer read, if other streams are waiting for their memory. */
+  #endUnread(): void {
+    this.#isCheckDue = false;
     if (this.#memory.waiting === 0) {
       return;
     }
     const dueMs = this.#dependencies.fairness.clock.now() - UNREAD_MS.watchMessage;
     for (const { party, sinceMs, call } of this.#held.values()) {
       if (sinceMs <= dueMs && (this.#isFull || this.#lines.get(party.id)?.state === "starved")) {
-        call.disconnectUnread("watchMessage");
+        call.endUnread("watchMessage");
       }
     }
-    this.#disconnectLater();
+    this.#endUnreadLater();
   }
 }

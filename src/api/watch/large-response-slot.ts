@@ -8,7 +8,7 @@ import type { ResponseEvents } from "./revision-parts.ts";
 export interface SlotClaim extends Disposable {
   isGranted(): boolean;
   /**
-   * Says that the response is complete and waits for the client. The client is disconnected if it
+   * Says that the response is complete and waits for the client. The call is ended if its client
    * is too slow while other streams need the slot.
    */
   beginSending(call: UnreadCall): void;
@@ -91,7 +91,7 @@ export class LargeResponseSlot {
     } else if (this.#waiters.size > 0) {
       const overdue = this.#overdue;
       this.#overdue = null;
-      overdue?.disconnectUnread("watchMessage");
+      overdue?.endUnread("watchMessage");
     }
   }
 }

@@ -46,7 +46,7 @@ const DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 export interface WatchStreamDependencies {
   readonly hub: WatchHub;
   readonly requests: AsyncIterable<etcdserverpb.WatchRequest>;
-  readonly context: Pick<RpcContext, "signal" | "stopping" | "disconnectUnread" | "party">;
+  readonly context: Pick<RpcContext, "signal" | "stopping" | "endUnread" | "party">;
   readonly write: WriteResponse;
   readonly encoder: WatchEncoder;
   readonly rights: Pick<WatchRights, "observe" | "whyNotWatch" | "historyFrom" | "readsHeld">;

@@ -74,7 +74,7 @@ function directChannel(
     header: () => null,
     setTrailer: () => {},
     onEnd: () => {},
-    disconnectUnread: () => {},
+    endUnread: () => {},
   });
   return {
     isReady: true,

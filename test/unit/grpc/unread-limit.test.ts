@@ -54,7 +54,7 @@ it("logs a connection once when many of its responses time out together", () => 
 
 it("lets a client on a thin link finish a held response, but not one that reads a trickle", () => {
   const clock = new ManualClock();
-  const [thin, trickle] = [0, 1].map(() => ({ takenBytes: 0, disconnectUnread: vi.fn() }));
+  const [thin, trickle] = [0, 1].map(() => ({ takenBytes: 0, endUnread: vi.fn() }));
   disconnectIfUnread(thin!, "heldResponse", clock);
   disconnectIfUnread(trickle!, "heldResponse", clock);
 
@@ -62,12 +62,12 @@ it("lets a client on a thin link finish a held response, but not one that reads 
     thin!.takenBytes += 100_000;
     trickle!.takenBytes += 10_000;
     clock.advance(1000);
-    expect(trickle!.disconnectUnread).toHaveBeenCalledTimes(second < 30 ? 0 : 1);
+    expect(trickle!.endUnread).toHaveBeenCalledTimes(second < 30 ? 0 : 1);
   }
-  expect(thin!.disconnectUnread).not.toHaveBeenCalled();
+  expect(thin!.endUnread).not.toHaveBeenCalled();
 
   clock.advance(30_000);
-  expect(thin!.disconnectUnread).toHaveBeenCalledExactlyOnceWith("heldResponse");
+  expect(thin!.endUnread).toHaveBeenCalledExactlyOnceWith("heldResponse");
 });
 
 it.each([
@@ -103,7 +103,7 @@ it("ends a paused call only for a call that needs its memory, and spares one tha
   const budget = new FairBudget(options, fakeFairness(clock));
   const [ann, bob] = [createParty("user", "ann"), createParty("user", "bob")];
   const calls = [ann, ann, bob].map((party) => {
-    const call = { isPaused: true, takenBytes: 0, disconnectUnread: vi.fn() };
+    const call = { isPaused: true, takenBytes: 0, endUnread: vi.fn() };
     giveWayIfPaused(call, budget.reserve(party, 30), clock);
     return call;
   });
@@ -112,7 +112,7 @@ it("ends a paused call only for a call that needs its memory, and spares one tha
       calls[1]!.takenBytes += 1000;
       clock.advance(1000);
     }
-    return calls.map((call) => call.disconnectUnread.mock.calls.length);
+    return calls.map((call) => call.endUnread.mock.calls.length);
   };
 
   expect(endedAfterTenSeconds()).toEqual([0, 0, 0]);

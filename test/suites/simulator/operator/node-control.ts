@@ -103,7 +103,7 @@ export class NodeControl implements ProcessControl {
       header: () => null,
       setTrailer: () => undefined,
       onEnd: () => undefined,
-      disconnectUnread: () => undefined,
+      endUnread: () => undefined,
     };
     const timer = this.#life.clock.after(deadlineMs, () => {
       ended.abort(new RpcError(RPC_CODE.DEADLINE_EXCEEDED, "the deadline has passed"));

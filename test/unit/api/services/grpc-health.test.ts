@@ -21,7 +21,7 @@ function contextOf(signal: AbortSignal = new AbortController().signal): RpcConte
     header: () => null,
     setTrailer: () => undefined,
     onEnd: () => undefined,
-    disconnectUnread: () => undefined,
+    endUnread: () => undefined,
   };
 }
 

@@ -22,7 +22,7 @@ const CONTEXT: RpcContext = {
   header: () => null,
   setTrailer: () => undefined,
   onEnd: () => undefined,
-  disconnectUnread: () => undefined,
+  endUnread: () => undefined,
 };
 
 async function ask(

@@ -26,11 +26,11 @@ function setup(bytesMax: number) {
     const stream = async (): Promise<void> => {
       await gate.enter(party)?.isGranted;
       built.push(party.name);
-      const disconnectUnread = (): void => {
+      const endUnread = (): void => {
         disconnected.push(party.name);
         held[Symbol.dispose]();
       };
-      const held = gate.leave({ bytes, call: { disconnectUnread } });
+      const held = gate.leave({ bytes, call: { endUnread } });
       unread.push(held);
     };
     for (let at = 0; at < count; at += 1) {
