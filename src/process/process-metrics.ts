@@ -1,4 +1,4 @@
-import { collectDefaultMetrics, type Counter, type Registry } from "prom-client";
+import type { Counter, Registry } from "prom-client";
 import { MetricSet } from "../utils/metric-set.ts";
 import type { StorageSpace } from "../storage/types.ts";
 import type { Refusal } from "../fairness/fair-budget.ts";
@@ -36,7 +36,6 @@ export class ProcessMetrics {
   }) {
     const { registry, storageUsage, storageSpace, leaseCount, revisions, watchCounts } =
       dependencies;
-    collectDefaultMetrics({ register: registry });
     registerLogMetrics(registry);
     const metrics = new MetricSet(registry);
     metrics.readGauge(

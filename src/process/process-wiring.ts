@@ -1,3 +1,4 @@
+import { registerRuntimeMetrics } from "./runtime-metrics.ts";
 import type { ApplyWatch } from "../core/apply-watch.ts";
 import type { Registry } from "prom-client";
 import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
@@ -163,6 +164,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
   });
   const fairness = reportFairness({ registry, clock, logger });
   const watchHubs = createWatchHubs({ ...options, ...shares, memory }, fairness);
+  const sampling = registerRuntimeMetrics(registry, clock);
   const metrics = createProcessMetrics({
     registry,
     storage,
@@ -246,7 +248,10 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     registry,
     etcdRegistry,
     metrics: calls,
-    onClosed: () => audit.flush(),
+    onClosed: () => {
+      sampling[Symbol.dispose]();
+      audit.flush();
+    },
     sharing: {
       fairness,
       isLoginRequired: () => kv()?.auth.state.mode === "Require",

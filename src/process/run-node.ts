@@ -1,5 +1,6 @@
 import { totalmem } from "node:os";
 import { getHeapStatistics } from "node:v8";
+import { BeatClock } from "./beat-clock.ts";
 import { PLAINTEXT_WARNING } from "../tls/policy.ts";
 import { type Clock, SystemClock } from "../utils/clock.ts";
 import { isLateUse } from "../state-machine/rows/late-use.ts";
@@ -9,7 +10,7 @@ import { NATIVE_CHECKSUMS } from "../utils/native-checksums.ts";
 import { AdminToken } from "../api/admin-token.ts";
 import { createCrashPointHook } from "../utils/crash-point.ts";
 import { AbandonedClusters } from "./identity/abandoned-clusters.ts";
-import { collectOldObjectsLater, limitGarbage } from "./memory/heap-growth.ts";
+import { startWithSmallHeap, limitGarbage } from "./memory/heap-growth.ts";
 import { optimizeEarly } from "./early-optimization.ts";
 import { heapFlags, restartWithHeap, startAgain } from "./memory/heap-restart.ts";
 import { type MemoryPlan, memoryLimit, planMemory } from "./memory/memory-plan.ts";
@@ -60,7 +61,7 @@ function readMemoryPlan(options: NodeProcessOptions, logger: Logger): MemoryPlan
  * result, because nothing may keep running after it.
  */
 export async function runNode(options: NodeProcessOptions): Promise<ProcessOutcome> {
-  collectOldObjectsLater();
+  startWithSmallHeap();
   optimizeEarly();
   const logger = createLogger({ level: options.logLevel, name: "raft-node" });
   let node: NodeProcess | null = null;
@@ -115,7 +116,7 @@ export async function runNode(options: NodeProcessOptions): Promise<ProcessOutco
 }
 
 async function startNode(options: NodeProcessOptions, logger: Logger): Promise<NodeProcess> {
-  const clock = new SystemClock();
+  const clock = new BeatClock(new SystemClock());
   const version = readVersion();
   const crashPoint = createCrashPointHook(options.crashPoint);
   // The memory limit is divided up first, because that may restart the process with a smaller heap.

@@ -18,7 +18,7 @@ const REQUIRE_LEADER_HEADER = "hasleader";
  * How often a node checks that it can serve, while streams that need a leader are open. A client
  * with a short lease has little time left to renew it elsewhere.
  */
-const LOOK_INTERVAL_MS = 250;
+const LOOK_INTERVAL_MS = 200;
 /**
  * How long the node may know no leader before it ends the streams that require one. A normal
  * election is shorter, and ending the streams during it would only make all clients reconnect.

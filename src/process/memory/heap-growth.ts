@@ -1,5 +1,7 @@
 import { Buffer } from "node:buffer";
+import { PerformanceObserver } from "node:perf_hooks";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+import { CollectorLoad } from "./collector-load.ts";
 import type { Clock } from "../../utils/clock.ts";
 
 /**
@@ -19,6 +21,11 @@ const ROOMY_LIMIT_BYTES: number = 900 * 1024 * 1024;
 const GROWTH_PERCENT_MIN = 40;
 const GROWTH_PERCENT_STEP = 20;
 /**
+ * V8 doubles the young generation whenever enough objects have survived in it, however long that
+ * took. A small one is collected faster without helper threads than it takes to wake them.
+ */
+const SMALL_HEAP = `--semi-space-growth-factor=1 --no-parallel-scavenge --heap-growing-percent=${GROWTH_PERCENT_MIN}`;
+/**
  * The share of the memory limit that uncollected garbage may take. Normally the heap may grow by
  * twice the size of its live old objects between full collections. But thousands of connections
  * keep so many old objects alive that this much garbage would not fit into memory.
@@ -35,19 +42,19 @@ const POOL_BYTES: number = 8 * 1024;
 /** The first major version of Node.js with `--external-memory-accounted-in-global-limit`. */
 const COUNTS_BUFFERS_WITH_HEAP = 24;
 
-/** Makes full garbage collections rarer and Buffer pools smaller, for the rest of this process. */
-export function collectOldObjectsLater(): void {
+/** Keeps the heap and the pools of Buffers small, until `limitGarbage` finds that too costly. */
+export function startWithSmallHeap(): void {
   Buffer.poolSize = POOL_BYTES;
-  setGrowth(GROWTH_PERCENT);
+  setFlagsFromString(SMALL_HEAP);
 }
 
 /**
- * Starts to adjust the garbage collector periodically. Full collections run less often if the
- * memory limit has room for garbage, and more often if there are many old objects.
+ * Starts to adjust the garbage collector periodically. While collections are costly, the young
+ * generation may grow, and full collections run as rarely as the memory limit allows.
  */
 export function limitGarbage(
   { limitBytes }: { readonly limitBytes: number },
-  { clock }: { readonly clock: Pick<Clock, "every"> },
+  { clock }: { readonly clock: Pick<Clock, "every" | "now"> },
 ): void {
   // Without the V8 flag that is set below, V8 also runs a full garbage collection after each 64 MiB
   // of new Buffers, which is every 600 puts of 16 kB. With the flag, Buffers count towards the
@@ -59,15 +66,29 @@ export function limitGarbage(
   ) {
     setFlagsFromString("--external-memory-accounted-in-global-limit");
   }
-  let percent = GROWTH_PERCENT;
+  const load = new CollectorLoad();
+  let period = { startMs: clock.now(), collectingMs: 0 };
+  new PerformanceObserver((list) => {
+    for (const { duration } of list.getEntries()) {
+      period.collectingMs += duration;
+    }
+  }).observe({ type: "gc" });
+  let flags = SMALL_HEAP;
   clock.every(ADJUST_EVERY_MS, () => {
-    const old = getHeapSpaceStatistics().find(({ space_name: name }) => name === "old_space");
-    const next = growthPercent({ oldBytes: old?.space_used_size ?? 0, limitBytes });
-    if (next !== percent) {
-      percent = next;
-      setGrowth(percent);
+    load.endPeriod(period.collectingMs / (clock.now() - period.startMs));
+    period = { startMs: clock.now(), collectingMs: 0 };
+    const next = load.needsRoom ? roomyHeap(limitBytes) : SMALL_HEAP;
+    if (next !== flags) {
+      flags = next;
+      setFlagsFromString(flags);
     }
   });
+}
+
+function roomyHeap(limitBytes: number): string {
+  const old = getHeapSpaceStatistics().find(({ space_name: name }) => name === "old_space");
+  const percent = growthPercent({ oldBytes: old?.space_used_size ?? 0, limitBytes });
+  return `--semi-space-growth-factor=2 --parallel-scavenge --heap-growing-percent=${percent}`;
 }
 
 export function growthPercent(memory: {
@@ -78,8 +99,4 @@ export function growthPercent(memory: {
   const steps = Math.floor((100 * garbageBytes) / memory.oldBytes / GROWTH_PERCENT_STEP);
   const max = memory.limitBytes >= ROOMY_LIMIT_BYTES ? GROWTH_PERCENT_ROOMY : GROWTH_PERCENT;
   return Math.min(max, Math.max(GROWTH_PERCENT_MIN, steps * GROWTH_PERCENT_STEP));
-}
-
-function setGrowth(percent: number): void {
-  setFlagsFromString(`--heap-growing-percent=${percent}`);
 }
