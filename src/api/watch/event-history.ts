@@ -234,8 +234,8 @@ export class EventHistory {
         return batch.finish(positionOf(event));
       }
       batch.add(event, encoded);
-      if (event.revision > query.matchedAfter) {
-        this.#measure(page, event, () => event.countReader());
+      if (event.revision > query.matchedAfter && event.countReader()) {
+        this.#measure(page, event, () => event.release());
       }
     }
   }

@@ -53,16 +53,19 @@ export class WatchEvent implements KeyChange {
     this.#readers += 1;
   }
 
-  /**
-   * Drops the encodings once the last expected watch has read them, so that they die as young
-   * objects. A watch that resumes later reads the event from the store, and it then stays cached.
-   */
-  countReader(): void {
+  /** Returns true if this was the last of the expected readers. */
+  countReader(): boolean {
     this.#readers -= 1;
-    if (this.#readers === 0) {
-      this.#plain = null;
-      this.#withPrevious = null;
-    }
+    return this.#readers === 0;
+  }
+
+  /**
+   * Drops the encodings of a delivered event, so that they die as young objects. A watch that
+   * resumes later reads the event from the store, and it then stays cached.
+   */
+  release(): void {
+    this.#plain = null;
+    this.#withPrevious = null;
   }
 
   /** The approximate memory that this event takes, including its encodings. */
