@@ -170,7 +170,8 @@ export class NodeProcess implements ProcessControl {
       kv: () => this.#kv(),
     });
     this.#readinessTimer = dependencies.clock.every(
-      Math.max(50, Math.floor(electionTimeoutMs / 4)),
+      // With the default timers, this is a multiple of the tick, which shares its wake-ups.
+      Math.max(50, Math.floor(electionTimeoutMs / 5)),
       () => {
         this.#ports.publishReadiness();
         const serving = this.#assigned?.node.leadership().serving;

@@ -50,7 +50,11 @@ export class KeyCounter implements Disposable {
   }
 
   #stepAfter(delayMs: number): Disposable {
-    return this.#dependencies.clock.after(delayMs, () => this.#step());
+    // Only periodic timers share their wake-ups with the rest of the process.
+    return this.#dependencies.clock.every(delayMs, () => {
+      this.#timer[Symbol.dispose]();
+      this.#step();
+    });
   }
 
   #step(): void {
