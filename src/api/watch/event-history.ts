@@ -124,6 +124,9 @@ export class EventHistory {
         }
         page.next = { revision: event.revision + 1, sub: 0 };
       }
+      if (event.kind === "delete") {
+        keepLastPuts(page.events, event.revision);
+      }
       page.events.push(event);
       this.#grow(page, event.bytes);
       arrivals.push({ event, change, page });
@@ -192,6 +195,19 @@ export class EventHistory {
     if ("kind" in page) {
       return page;
     }
+    const batch = this.#readPage(page, from, query);
+    // A revision that takes several batches may be read again from its start, so it stays cached.
+    if (batch.kind === "events" && !query.isFragment && !batch.isFragment) {
+      for (const event of batch.sources) {
+        if (event.revision > query.matchedAfter && event.countReader()) {
+          this.#measure(page, event, () => event.release());
+        }
+      }
+    }
+    return batch;
+  }
+
+  #readPage(page: EventPage, from: EventPosition, query: EventQuery): EventBatch | CompactedEvents {
     const batch = new EventBatchBuilder(query);
     for (let at = firstFrom(page.events, from); ; at += 1) {
       const event: WatchEvent | undefined = page.events[at];
@@ -234,9 +250,6 @@ export class EventHistory {
         return batch.finish(positionOf(event));
       }
       batch.add(event, encoded);
-      if (event.revision > query.matchedAfter && event.countReader()) {
-        this.#measure(page, event, () => event.release());
-      }
     }
   }
 
@@ -377,6 +390,17 @@ export class EventHistory {
  */
 function endOf({ next }: EventPage, { through }: EventQuery): EventPosition {
   return next.revision > through ? { revision: through + 1, sub: 0 } : next;
+}
+
+/**
+ * Keeps the puts before a deletion cached after their delivery. The store cannot replay a put that
+ * a deletion in the same revision has undone.
+ */
+function keepLastPuts(events: readonly WatchEvent[], revision: number): void {
+  const before = events.findLastIndex((one) => one.kind !== "put" || one.revision !== revision);
+  for (const put of events.slice(before + 1)) {
+    put.expectReader();
+  }
 }
 
 function isFull({ events, bytes }: EventPage): boolean {

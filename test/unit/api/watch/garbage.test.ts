@@ -3,8 +3,8 @@ import { runInNewContext } from "node:vm";
 import { expect, it, vi } from "vitest";
 import { withLazyVersion } from "../../../../src/state-machine/rows/lazy-version.ts";
 import { KIB, MIB } from "../../../../src/utils/byte-units.ts";
-import { put } from "../../../support/kv-driver.ts";
-import { WatchDriver } from "./watch-driver.ts";
+import { put, remove } from "../../../support/kv-driver.ts";
+import { txn, WatchDriver } from "./watch-driver.ts";
 
 setFlagsFromString("--expose-gc");
 const collect: (options?: { type: "minor" }) => void = runInNewContext("gc");
@@ -66,6 +66,18 @@ it("keeps an event for a slower watch, and reads it from the store for one that 
     expect((await resumed.take(2)).at(-1)).toContain(event);
   }
   expect(readChanges).toHaveBeenCalledOnce();
+});
+
+it("replays a delivered put that its own transaction has deleted", async () => {
+  const { driver, client } = await watched();
+  await driver.kv.done(txn(put("a", "undone"), remove("a", "\0")));
+  const live = await client.next();
+  const resumed = driver.open();
+
+  resumed.create({ key: "a", prevKv: true, startRevision: 2 });
+
+  expect(live).toContain("a=undone@2 | delete");
+  expect((await resumed.take(2)).at(-1)).toBe(live);
 });
 
 it("frees what a query's context refers to in a young collection", async () => {
