@@ -14,7 +14,7 @@ import { CLOSED_KEYSPACE_HEADER } from "../model/keyspaces.ts";
 import type { TenantState } from "../snapshot-files/tenant-snapshot.ts";
 import type { Int64 } from "../utils/bytes.ts";
 import { readFromAnyMember } from "../etcd-client/any-member.ts";
-import { failedCall, unless } from "../etcd-client/call-failure.ts";
+import { codeOf, failedCall, unless } from "../etcd-client/call-failure.ts";
 import { KvClient, type KvClientOptions } from "../etcd-client/kv-client.ts";
 import type { PinnedConnection } from "../etcd-client/pinned-connection.ts";
 import { copiedRevision } from "./standby-tenant.ts";
@@ -366,18 +366,34 @@ export class TenantClient implements Disposable {
   }
 }
 
-/** Yields the records of a range in pages. `progress` gets the number of keys read so far. */
+/**
+ * Yields the records of a range at a revision in pages. `progress` gets the number of keys read so
+ * far. A member ends a stream that is paused while others need its memory, so a stream that has
+ * delivered keys is resumed after the last one.
+ */
 export async function* recordPages(
-  member: PinnedConnection,
+  member: Pick<PinnedConnection, "stream">,
   request: Pick<pb.RangeRequest, "key" | "rangeEnd" | "revision">,
   progress: (keys: number) => void,
 ): AsyncGenerator<readonly mvccpb.KeyValue[], void, void> {
   let count = 0;
-  for await (const { rangeResponse } of member.stream(KV.RangeStream, request)) {
-    const records = (rangeResponse?.kvs ?? []).map((kv) => new mvccpb.KeyValue(kv));
-    count += records.length;
-    progress(count);
-    yield records;
+  for (let { key } = request; ; ) {
+    let last: mvccpb.KeyValue | undefined;
+    try {
+      for await (const { rangeResponse } of member.stream(KV.RangeStream, { ...request, key })) {
+        const records = (rangeResponse?.kvs ?? []).map((kv) => new mvccpb.KeyValue(kv));
+        last = records.at(-1) ?? last;
+        count += records.length;
+        progress(count);
+        yield records;
+      }
+      return;
+    } catch (error) {
+      if (last === undefined || request.revision <= 0 || codeOf(error) !== RPC_CODE.UNAVAILABLE) {
+        throw error;
+      }
+      key = Buffer.concat([last.key, Uint8Array.of(0)]);
+    }
   }
 }
 
