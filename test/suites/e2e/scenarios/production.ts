@@ -4,7 +4,7 @@ import { GetObjectCommand } from "@aws-sdk/client-s3";
 import { selectorText } from "../../../../src/operator/crd/names.ts";
 import type { S3Server } from "../../../support/s3-server.ts";
 import { backupWith, BUCKET, hasEnded, withS3Server } from "../backups.ts";
-import { type ClusterRef, scale } from "../clients.ts";
+import { type ClusterRef, patchSpec, scale } from "../clients.ts";
 import { checkSpread, ZONE } from "../placement.ts";
 import { type PodObject, waitFor } from "../kubernetes.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
@@ -67,6 +67,9 @@ async function followPage(
 
 /** The default anti-affinity also spreads the members, so only this check tests the constraint. */
 async function checkTwoZonesRefused(context: ScenarioContext, cluster: ClusterRef): Promise<void> {
+  // The scheduler names the constraint only for a Kubernetes node that has a whole core left. The
+  // operator's two pods leave such a node, unless the pod of the continuous backup runs there.
+  await patchSpec(context, cluster, { backup: { continuous: null } });
   await setZones(context, ["a", "b", "b"]);
   await scale(context, cluster, 4);
   await waitFor("the scheduler to refuse the member", WAIT_MAX_MS, async () => {
