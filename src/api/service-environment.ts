@@ -58,7 +58,7 @@ export interface ServiceEnvironment extends NodeAccess {
   readonly rangeReadBytesMax: number;
   readonly hubs: WatchHubs;
   readonly anonymousCalls: AnonymousCalls;
-  readonly meters: Pick<UserMeters, "of" | "partyOf">;
+  readonly meters: Pick<UserMeters, "of" | "partyOf" | "valueBytes">;
   readonly activity: Pick<Activity, "measure">;
   /** What a service needs to create a `FairBudget` of its own. */
   readonly fairness: FairBudgetDependencies;

@@ -6,6 +6,7 @@ import type { RpcContext } from "../../grpc/rpc.ts";
 import { IterationAllowance } from "../../utils/iteration-allowance.ts";
 import { relay } from "../../utils/relay.ts";
 import { BYTES_A_CALL } from "../tenants/call-limit.ts";
+import { translationOf } from "../tenants/key-translation.ts";
 import type { OvertakingAllowance } from "../tenants/overtaking-allowance.ts";
 import { isSmallCall } from "../tenants/small-calls.ts";
 import { StorageLimitError } from "../tenants/storage-limit.ts";
@@ -33,7 +34,7 @@ export function chargeParty(meters: Meters): CallStep {
 }
 
 /** Counts a user's calls and bytes, and enforces the limits that are set for that user. */
-export function limitUser(meters: Meters): CallStep {
+export function limitUser(meters: Meters & Pick<UserMeters, "valueBytes">): CallStep {
   const unary =
     (path: string): Enter =>
     (context, bytes, request) => {
@@ -45,7 +46,9 @@ export function limitUser(meters: Meters): CallStep {
       if (meter.calls.tryEnter(bytes)) {
         return visit;
       }
-      const isSmall = request !== undefined && isSmallCall(path, request);
+      const valueBytes = (key: Uint8Array): number =>
+        meters.valueBytes(translationOf(context).storedKey(key));
+      const isSmall = request !== undefined && isSmallCall({ path, request }, valueBytes);
       const waiting = meter.calls.enter(bytes, { deadlineMs: context.deadlineMs, isSmall });
       if (waiting === null) {
         return visit;

@@ -3,7 +3,7 @@ import { TokenBucket } from "../../utils/token-bucket.ts";
 
 /** The fraction of a user's rate that its small calls may use ahead of its queue. */
 const RATE_SHARE = 1 / 4;
-/** Even a single key can have a large value, which is charged only after it has been read. */
+/** A response is charged only afterwards, and that of an old revision can be unexpectedly large. */
 const RUNNING_MAX = 8;
 
 /**

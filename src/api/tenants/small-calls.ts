@@ -4,31 +4,67 @@ import { SMALL_BYTES_MAX } from "./call-limit.ts";
 
 type Operation = etcdserverpb.RequestOp.$Properties;
 
-/** Decodes the requests of the unary methods that can return a range of keys. */
+/** Decodes the requests of the unary methods that can return values. */
 const DECODERS = new Map<string, (request: Uint8Array) => Operation>([
   [KV.Range.path, (bytes) => ({ requestRange: KV.Range.request.decode(bytes) })],
+  [KV.Put.path, (bytes) => ({ requestPut: KV.Put.request.decode(bytes) })],
   [KV.DeleteRange.path, (bytes) => ({ requestDeleteRange: KV.DeleteRange.request.decode(bytes) })],
   [KV.Txn.path, (bytes) => ({ requestTxn: KV.Txn.request.decode(bytes) })],
 ]);
 
-/** Returns true if a unary call has a short request and does not ask for a list of keys. */
-export function isSmallCall(path: string, request: Uint8Array): boolean {
-  if (request.byteLength > SMALL_BYTES_MAX) {
+/** The most values that a small call may return. Finding the size of each one costs a read. */
+const VALUES_MAX = 8;
+
+/**
+ * Returns true if a unary call has a short request and will get a short response. `valueBytes`
+ * returns the size of the present value of one of the caller's keys.
+ */
+export function isSmallCall(
+  { path, request }: { readonly path: string; readonly request: Uint8Array },
+  valueBytes: (key: Uint8Array) => number,
+): boolean {
+  const operation = request.byteLength > SMALL_BYTES_MAX ? null : decode(path, request);
+  if (operation === null) {
     return false;
   }
+  const operations = flatten(operation);
+  const keys = operations.flatMap((one) => keyOfReturnedValue(one) ?? []);
+  return (
+    !operations.some(returnsList) &&
+    keys.length <= VALUES_MAX &&
+    keys.reduce((bytes, key) => bytes + valueBytes(key), 0) <= SMALL_BYTES_MAX
+  );
+}
+
+function decode(path: string, request: Uint8Array): Operation | null {
   try {
-    return !returnsList(DECODERS.get(path)?.(request) ?? {});
+    return DECODERS.get(path)?.(request) ?? {};
   } catch {
     // A malformed request must be charged like any other. Its method then reports the error.
-    return false;
+    return null;
   }
 }
 
-function returnsList(operation: Operation): boolean {
-  const { requestRange: range, requestDeleteRange: deletion, requestTxn: txn } = operation;
+/** Returns an operation, or the operations in both branches of a transaction. */
+function flatten(operation: Operation): readonly Operation[] {
+  const { requestTxn: txn } = operation;
+  return txn === undefined || txn === null
+    ? [operation]
+    : [...(txn.success ?? []), ...(txn.failure ?? [])].flatMap(flatten);
+}
+
+function returnsList({ requestRange: range, requestDeleteRange: deletion }: Operation): boolean {
   return (
     ((range?.rangeEnd?.length ?? 0) > 0 && range?.countOnly !== true && range?.limit !== 1) ||
-    ((deletion?.rangeEnd?.length ?? 0) > 0 && deletion?.prevKv === true) ||
-    [...(txn?.success ?? []), ...(txn?.failure ?? [])].some(returnsList)
+    ((deletion?.rangeEnd?.length ?? 0) > 0 && deletion?.prevKv === true)
   );
+}
+
+function keyOfReturnedValue(operation: Operation): Uint8Array | null {
+  const { requestRange: range, requestPut: put, requestDeleteRange: deletion } = operation;
+  if (range !== undefined && range !== null) {
+    return range.countOnly === true || range.keysOnly === true ? null : (range.key ?? null);
+  }
+  const write = put ?? deletion;
+  return write?.prevKv === true ? (write.key ?? null) : null;
 }

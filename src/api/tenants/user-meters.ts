@@ -113,7 +113,10 @@ export class UserMeter {
 
 export interface UserMetersDependencies {
   /** Returns the key-value state machine, or null while this node does not run one. */
-  readonly machine: () => Pick<KvStateMachine, "auth" | "storedBytes" | "storedKeys"> | null;
+  readonly machine: () => Pick<
+    KvStateMachine,
+    "auth" | "storedBytes" | "storedKeys" | "valueBytes"
+  > | null;
   readonly fairness: FairBudgetDependencies;
 }
 
@@ -198,6 +201,11 @@ export class UserMeters {
       const meter = this.#meterOf(name, state);
       return [{ name, meter, storedBytes, keys, connections: this.connections.of(meter.party) }];
     });
+  }
+
+  /** Returns the size of a stored key's value, by which the cost of returning it is foreseen. */
+  valueBytes(key: Uint8Array): number {
+    return this.#dependencies.machine()?.valueBytes(key) ?? 0;
   }
 
   /** Returns the meters of all users that have called this member, by name. */

@@ -78,7 +78,7 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
       { fairness: fakeFairness(clock), yieldToIo },
     ),
     anonymousCalls: new AnonymousCalls(),
-    meters: { of: () => null, partyOf: () => null },
+    meters: { of: () => null, partyOf: () => null, valueBytes: () => 0 },
     fairness: fakeFairness(new ManualClock()),
     activity: { measure: refuse("the activity was asked") },
     etcdRelease: () => ETCD_3_7,

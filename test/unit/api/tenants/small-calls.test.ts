@@ -6,7 +6,7 @@ import { UserMeters } from "../../../../src/api/tenants/user-meters.ts";
 import { KV } from "../../../../src/gen/methods.ts";
 import type { RpcMethod } from "../../../../src/grpc/rpc.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
-import { KvDriver } from "../../../support/kv-driver.ts";
+import { KvDriver, put } from "../../../support/kv-driver.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { callUnary, fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
 
@@ -14,6 +14,8 @@ const RATE = 500;
 const SECONDS = 10;
 const KEY = { key: Buffer.from("a") };
 const LIST = { ...KEY, rangeEnd: Buffer.from("b") };
+const LARGE_KEY = { key: Buffer.from("large") };
+const LARGE_BYTES = 1024 * 1024;
 const HEALTH = { range: KEY, bytes: 30, everyMs: 1000, timeoutMs: 2000 };
 
 /** Runs these loads as one user, and counts the served and the refused calls of each. */
@@ -24,6 +26,7 @@ async function run(...loads: (typeof HEALTH)[]): Promise<{ served: number; refus
   await driver.apply(
     { type: "auth", change: { type: "userAdd", name: "ann", hash: null } },
     { type: "auth", change: { type: "setDefaultLimits", limits } },
+    put("large", "x".repeat(LARGE_BYTES)),
   );
   const meters = new UserMeters({ fairness: fakeFairness(clock), machine: () => driver.machine });
   const caller = { kind: "user", name: "ann", revision: 9 } as const;
@@ -60,6 +63,16 @@ it("serves health checks beside a user's large lists and many other small calls"
   expect(counts[2]?.served).toBeGreaterThanOrEqual(SECONDS - 1);
 });
 
+it("serves health checks beside a user's gets of a large value", async () => {
+  const [large, health] = await run(
+    { range: LARGE_KEY, bytes: LARGE_BYTES, everyMs: 20, timeoutMs: 2000 },
+    HEALTH,
+  );
+
+  expect(large?.refused).toBeGreaterThan(0);
+  expect(health).toEqual({ served: SECONDS, refused: 0 });
+});
+
 it.each([KEY, LIST])("holds the rate against large responses to short requests", async (range) => {
   const [large] = await run({ range, bytes: 100 * 4096, everyMs: 20, timeoutMs: 2000 });
 
@@ -74,10 +87,17 @@ it.each([
   ["the first key of a range", { requestRange: { ...LIST, limit: 1 } }, true],
   ["a nested list", { requestTxn: { failure: [{ requestRange: LIST }] } }, false],
   ["a deletion that returns its keys", { requestDeleteRange: { ...LIST, prevKv: true } }, false],
+  ["a get of a large value", { requestRange: LARGE_KEY }, false],
+  ["the key of a large value", { requestRange: { ...LARGE_KEY, keysOnly: true } }, true],
+  ["a put over a large value", { requestPut: LARGE_KEY }, true],
+  ["a put that returns a large value", { requestPut: { ...LARGE_KEY, prevKv: true } }, false],
+  ["nine gets", { requestTxn: { success: Array(9).fill({ requestRange: KEY }) } }, false],
   ["a large put", { requestPut: { ...KEY, value: Buffer.alloc(20_000) } }, false],
 ])("tells whether a transaction with %s is small", (_, operation, isSmall) => {
   const request = KV.Txn.request.encode({ success: [operation] }).finish();
+  const { path } = KV.Txn;
+  const valueBytes = (key: Uint8Array): number => (LARGE_KEY.key.equals(key) ? LARGE_BYTES : 10);
 
-  expect(isSmallCall(KV.Txn.path, request)).toBe(isSmall);
-  expect(isSmallCall(KV.Txn.path, request.subarray(0, -1))).toBe(false);
+  expect(isSmallCall({ path, request }, valueBytes)).toBe(isSmall);
+  expect(isSmallCall({ path, request: request.subarray(0, -1) }, valueBytes)).toBe(false);
 });
