@@ -55,6 +55,15 @@ export class WatchdogMemory {
   toggleQueries(): void {
     this.setQuery("", Infinity);
     Atomics.add(this.#counters, QUERIES, 1);
+    Atomics.notify(this.#counters, QUERIES);
+  }
+
+  /** Resolves once a query begins, or at once if one is running. */
+  async whenQueried(): Promise<void> {
+    const id = Atomics.load(this.#counters, QUERIES);
+    if (id % 2 === 0) {
+      await Atomics.waitAsync(this.#counters, QUERIES, id).value;
+    }
   }
 
   setQuery(name: string, interruptedInMs: number): void {

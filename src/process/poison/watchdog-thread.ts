@@ -34,19 +34,24 @@ setInterval(() => {
   watchQueries();
 }, 1000);
 
-let lookedAt = 0;
+void watchHeap();
 
-setInterval(() => {
-  const running = memory.runningQuery();
-  const leftMs = running?.interruptedInMs ?? 0;
-  const isDue = running?.id === lookedAt && leftMs > HEAP_LAST_MS && leftMs < Infinity;
-  if (isDue && !memory.setChecking(true)) {
-    callMainThread(CHECK_HEAP, null).catch((error: unknown) => {
-      log(`the heap of a slow query cannot be checked: ${errorText(error)}`);
-    });
+/** Has the heap checked while a query is slow. Without queries, this does not wake the thread. */
+async function watchHeap(): Promise<never> {
+  for (;;) {
+    await memory.whenQueried();
+    const id = memory.runningQuery()?.id;
+    await sleep(HEAP_LOOK_MS);
+    const running = memory.runningQuery();
+    const leftMs = running?.interruptedInMs ?? 0;
+    const isDue = running?.id === id && leftMs > HEAP_LAST_MS && leftMs < Infinity;
+    if (isDue && !memory.setChecking(true)) {
+      callMainThread(CHECK_HEAP, null).catch((error: unknown) => {
+        log(`the heap of a slow query cannot be checked: ${errorText(error)}`);
+      });
+    }
   }
-  lookedAt = running?.id ?? 0;
-}, HEAP_LOOK_MS);
+}
 
 /** No note is left, because the member does not meet the query again after its restart. */
 function watchQueries(): void {
