@@ -105,7 +105,7 @@ export class ProposalRouter {
         this.#hold(null);
         break;
       case "forwarded":
-        proposals.forwarded(batch, core.status().term);
+        proposals.forwarded(batch, core.term());
         this.#hold(null);
         break;
       case "dropped":

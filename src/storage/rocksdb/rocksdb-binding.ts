@@ -139,12 +139,6 @@ const CURSOR_BYTES_MAX = 1024 * 1024;
 const JOURNAL_OFFSET: number = Float64Array.BYTES_PER_ELEMENT;
 
 /**
- * The options that the RocksDB binding gets for a write to the default column family, which needs
- * none.
- */
-const DEFAULT_COLUMN = {};
-
-/**
  * An open database, and the only user of the native RocksDB binding: returned values are checked or
  * copied here, and errors are converted to StorageErrors. Everything except open and close is
  * synchronous. Every method throws StorageError.
@@ -343,12 +337,14 @@ export class RocksDb {
   write(operations: readonly WriteOperation[], options: { readonly sync: boolean }): void {
     this.#run("write to", { code: "WRITE_FAILED" }, () => {
       const batch = this.#emptyBatch();
-      this.#binding.batch_put(batch, SYNC_MARK_KEY, this.#synced.mark(), DEFAULT_COLUMN);
+      this.#binding.batch_put(batch, SYNC_MARK_KEY, this.#synced.mark(), null);
       for (const { column, key, value } of operations) {
+        // The binding looks up the properties of any options anew for each row.
+        const rowOptions = column === "default" ? null : this.#columnOf(column);
         if (value === null) {
-          this.#binding.batch_del(batch, key, this.#columnOf(column));
+          this.#binding.batch_del(batch, key, rowOptions);
         } else {
-          this.#binding.batch_put(batch, key, value, this.#columnOf(column));
+          this.#binding.batch_put(batch, key, value, rowOptions);
         }
       }
       const stateWrites = operations.filter(({ column }) => column === "state");

@@ -70,8 +70,9 @@ export interface NativeBinding {
   iterator_nextv_sync(iterator: Native, count: number): NativeRows;
   iterator_close(iterator: Native): void;
   batch_init(): Native;
-  batch_put(batch: Native, key: Uint8Array, value: Uint8Array, options: object): void;
-  batch_del(batch: Native, key: Uint8Array, options: object): void;
+  /** Without options, this and `batch_del` write to the default column family. */
+  batch_put(batch: Native, key: Uint8Array, value: Uint8Array, options: object | null): void;
+  batch_del(batch: Native, key: Uint8Array, options: object | null): void;
   /** Removes all operations, and keeps the memory for others. */
   batch_clear(batch: Native): void;
   /** Returns only when the batch is written, and with `sync` only when it is durable. */
