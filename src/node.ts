@@ -392,14 +392,10 @@ export class RaftNode {
       ...this.appliedState(),
       firstIndex: status.firstIndex,
       lastIndex: status.lastIndex,
-      // Report the Raft membership configuration that is on disk, with its log index. A crash could
-      // undo a configuration that is only in memory, so nobody may rely on that.
-      confState: storage.initialState().confState,
       memberBook: storage.memberBook(),
       progress: status.progress,
       leadTransferee: status.leadTransferee,
       isChangePending: status.pendingConfIndex > storage.appliedIndex(),
-      incomingSnapshot: this.#parts.incoming.current,
       refusal: status.leader === null ? this.#parts.peers.refusal : null,
       serving: this.#parts.serving.verdict,
       formats: this.#parts.formats.status(),
@@ -413,15 +409,20 @@ export class RaftNode {
   }
 
   /**
-   * Returns the applied index, and whether this node has deleted its state machine's data to free
-   * disk space for a snapshot from the leader. Together they tell whether this node can serve
-   * clients. This is much cheaper than building the full status with `status()`.
+   * Describes the state that this node has applied, and any snapshot that is to replace it. This
+   * tells whether the node has data to serve, and is much cheaper than `status`.
    */
-  appliedState(): Pick<NodeStatus, "applied" | "isStateMissing"> {
+  appliedState(): Pick<
+    NodeStatus,
+    "applied" | "isStateMissing" | "confState" | "incomingSnapshot"
+  > {
     const { storage } = this.#dependencies;
     return {
       applied: storage.appliedIndex(),
       isStateMissing: storage.isStateMissing?.() ?? false,
+      // A crash could undo a configuration that is only in memory, so the stored one is reported.
+      confState: storage.initialState().confState,
+      incomingSnapshot: this.#parts.incoming.current,
     };
   }
 
@@ -435,9 +436,10 @@ export class RaftNode {
   }
 
   /** Says who leads and whether this node can serve. It is much cheaper than `status`. */
-  leadership(): Pick<NodeStatus, "nodeId" | "leader" | "serving"> {
-    const { core, serving } = this.#parts;
-    return { nodeId: this.#options.nodeId, leader: core.leader(), serving: serving.verdict };
+  leadership(): Pick<NodeStatus, "nodeId" | "leader" | "serving" | "turnMs"> {
+    const { core, serving, router } = this.#parts;
+    const { nodeId } = this.#options;
+    return { nodeId, leader: core.leader(), serving: serving.verdict, turnMs: router.turnMs };
   }
 
   /**

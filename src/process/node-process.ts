@@ -268,7 +268,7 @@ export class NodeProcess implements ProcessControl {
 
   #access(): MemberAccess | null {
     const kv = this.#kv();
-    if (!kv || this.#assigned?.node.status().isStateMissing || this.#divergence() !== null) {
+    if (!kv || this.#assigned?.node.appliedState().isStateMissing || this.#divergence() !== null) {
       return null;
     }
     const [state, appliedIndex] = [kv.auth.state, kv.appliedIndex()];
@@ -522,7 +522,7 @@ export class NodeProcess implements ProcessControl {
     if (this.#bar.isBarred) {
       return { kind: "withdrawn", sentence: CLIENTS_BARRED };
     }
-    return runningCondition(this.#assigned.node.status(), this.#integrity.whyUnready());
+    return runningCondition(this.#assigned.node, this.#integrity.whyUnready());
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { ReadinessResult } from "../api/process-control.ts";
-import type { IncomingSnapshot, NodeStatus, Serving } from "../node.ts";
+import type { IncomingSnapshot, RaftNode, Serving } from "../node.ts";
 import { assertNever } from "../utils/assert.ts";
 import type { Clock } from "../utils/clock.ts";
 
@@ -28,12 +28,13 @@ export type NodeCondition =
   | { readonly kind: "withdrawn"; readonly sentence: string }
   | { readonly kind: "running"; readonly facts: ReadinessFacts };
 
-/**
- * Extracts from a running node's status what is needed to decide whether it is ready for client
- * traffic.
- */
-export function runningCondition(status: NodeStatus, damage: string | null = null): NodeCondition {
-  const { nodeId, leader, serving, confState } = status;
+/** Asks a running node for the facts that decide whether it is ready for client traffic. */
+export function runningCondition(
+  node: Pick<RaftNode, "leadership" | "appliedState">,
+  damage: string | null = null,
+): NodeCondition {
+  const { nodeId, leader, serving } = node.leadership();
+  const { confState, incomingSnapshot, isStateMissing } = node.appliedState();
   return {
     kind: "running",
     facts: {
@@ -41,8 +42,8 @@ export function runningCondition(status: NodeStatus, damage: string | null = nul
       leader,
       serving,
       memberIds: [...confState.voters, ...confState.learners, ...confState.votersOutgoing],
-      incomingSnapshot: status.incomingSnapshot,
-      isStateMissing: status.isStateMissing,
+      incomingSnapshot,
+      isStateMissing,
       damage,
     },
   };

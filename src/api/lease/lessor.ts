@@ -51,7 +51,10 @@ export interface LessorOptions {
 }
 
 export interface LessorDependencies {
-  readonly node: Pick<RaftNode, "isLeader" | "position" | "propose" | "read" | "status">;
+  readonly node: Pick<
+    RaftNode,
+    "isLeader" | "leadership" | "position" | "propose" | "read" | "status"
+  >;
   readonly machine: Pick<KvStateMachine, "leases" | "auth">;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -81,7 +84,7 @@ export class Lessor implements Disposable {
     this.#options = options;
     this.#dependencies = dependencies;
     const isStalled = (): boolean => {
-      const { leader, turnMs } = node.status();
+      const { leader, turnMs } = node.leadership();
       return leader === null || turnMs >= TURN_MAX_MS;
     };
     this.#time = new RunningTime({ stepMaxMs: STEP_MAX_MS }, { clock, isStalled });

@@ -18,7 +18,7 @@ import { QueryRounds } from "./query-rounds.ts";
 
 /** The most live queries of one member. */
 export const LIVE_QUERIES_MAX = 50_000;
-const LOOK_INTERVAL_MS = 250;
+const LOOK_INTERVAL_MS = 200;
 /** A normal election is shorter than this, and should not make all clients reconnect. */
 const LEADERLESS_MAX_MS = 3000;
 /** A client that leaves a result unread for this long loses its call once memory is short. */

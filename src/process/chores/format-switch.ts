@@ -71,13 +71,18 @@ export class FormatSwitch implements Disposable {
   #poll(atMs: number): ChoreProposal | null {
     const { version, delayMs, isNeeded } = this.#options;
     const { used, known } = this.#dependencies.node.status().formats;
+    if (used >= version) {
+      // A cluster never returns to an older format.
+      this.#chore[Symbol.dispose]();
+      return null;
+    }
     // The switch to the new storage format is delayed anew whenever a member is seen that does not
     // support it. A disconnected member, whose supported version is unknown (null), does not
     // restart the delay, because it is asked again before the switch.
     if ([...known.values()].some((newest) => newest !== null && newest < version)) {
       this.#seenOlderAtMs = atMs;
     }
-    const isDue = used < version && atMs - this.#seenOlderAtMs >= delayMs;
+    const isDue = atMs - this.#seenOlderAtMs >= delayMs;
     return isDue && (isNeeded?.() ?? true) ? (call) => this.#switch(call) : null;
   }
 

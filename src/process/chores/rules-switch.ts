@@ -5,7 +5,7 @@ import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { LeaderChore } from "./leader-chore.ts";
 
-const POLL_INTERVAL_MS = 250;
+const POLL_INTERVAL_MS = 200;
 
 export interface RulesSwitchDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "propose" | "status">;

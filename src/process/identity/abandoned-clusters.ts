@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Clock } from "../../utils/clock.ts";
 import { writeDurably } from "../../utils/durable-file.ts";
@@ -241,7 +241,9 @@ export class AbandonedClusters {
   /** Returns the text of a file, "" if it does not exist, or null if it cannot be read. */
   #readIfThere(path: string): string | null {
     try {
-      return readFileSync(path, "utf8");
+      // The list is usually missing, and an exception every second costs more than this check.
+      const exists = statSync(path, { throwIfNoEntry: false }) !== undefined;
+      return exists ? readFileSync(path, "utf8") : "";
     } catch (error) {
       if (errorCode(error) === "ENOENT") {
         return "";

@@ -110,7 +110,7 @@ function start(
       readers: holds.wait,
       cut: holds.cut,
       times: holds.times,
-      formatVersion: () => node.status().formats.used,
+      formatVersion: () => formatUsedBy(storage),
     }),
     new KvSweeper({ ...common, readers: holds.wait }),
     new FormatSwitch({ version: FORMAT_VERSION_VALUE_FILES, delayMs }, common),

@@ -52,6 +52,8 @@ export class KvMemory {
   #storedBytes!: StoredBytes;
   /** The batch of log entries that has been applied but may not be written to the store yet. */
   #pending: KvBatch | null = null;
+  /** The state in which nothing was left to count. It spares an idle member a view of the store. */
+  #fullyCounted: AppliedState | null = null;
   #lastCompaction: LastCompaction | null = null;
   #storesOnce = false;
   #changeCount = 0;
@@ -211,7 +213,18 @@ export class KvMemory {
     this.feed.reportDeletions(deletions);
   }
 
-  countKeys(view: StoreView): boolean {
+  /** Does one step of counting, and returns true if there may be more to count. */
+  countKeys(): boolean {
+    this.#views.assertOpen();
+    if (this.#fullyCounted === this.#state) {
+      return false;
+    }
+    const isCounting = this.#views.read((view) => this.#countNext(view));
+    this.#fullyCounted = isCounting ? null : this.#state;
+    return isCounting;
+  }
+
+  #countNext(view: StoreView): boolean {
     const state = this.matching(view.appliedIndex);
     // The counts belong to the memory, so a view that is ahead leaves the work to a later call.
     return (

@@ -185,7 +185,7 @@ export class KvStateMachine implements StateMachine {
    * @throws StateMachineError CLOSED.
    */
   countKeys(): boolean {
-    return this.#views.read((view) => this.#memory.countKeys(view));
+    return this.#memory.countKeys();
   }
 
   /**

@@ -224,7 +224,7 @@ export class NodeControl implements ProcessControl {
     if (parts === null) {
       return { kind: storage.identity().kind === "unassigned" ? "unassigned" : "starting" };
     }
-    return runningCondition(parts.node.status());
+    return runningCondition(parts.node);
   }
 
   #running(): RunningNode {

@@ -81,6 +81,7 @@ class Members {
       node: {
         status,
         position: status,
+        leadership: status,
         isLeader: () => this.leader === member,
         read: async (options) => {
           await this.beforeRead();

@@ -38,6 +38,7 @@ export class LeaseCluster {
       node: {
         isLeader: () => this.leads,
         position: status,
+        leadership: status,
         status,
         read: async () => await Promise.resolve(this.driver.index),
         propose: async (data) => {
