@@ -8,7 +8,7 @@ import { relay } from "../../utils/relay.ts";
 import { BYTES_A_CALL } from "../tenants/call-limit.ts";
 import { translationOf } from "../tenants/key-translation.ts";
 import type { OvertakingAllowance } from "../tenants/overtaking-allowance.ts";
-import { isSmallCall } from "../tenants/small-calls.ts";
+import { kindOfCall } from "../tenants/small-calls.ts";
 import { StorageLimitError } from "../tenants/storage-limit.ts";
 import type { UserMeter, UserMeters } from "../tenants/user-meters.ts";
 import type { CallStep, Enter, Messages, StepMethod, Visit } from "./call-step.ts";
@@ -48,8 +48,8 @@ export function limitUser(meters: Meters & Pick<UserMeters, "valueBytes">): Call
       }
       const valueBytes = (key: Uint8Array): number =>
         meters.valueBytes(translationOf(context).storedKey(key));
-      const isSmall = request !== undefined && isSmallCall({ path, request }, valueBytes);
-      const waiting = meter.calls.enter(bytes, { deadlineMs: context.deadlineMs, isSmall });
+      const kind = request === undefined ? "large" : kindOfCall({ path, request }, valueBytes);
+      const waiting = meter.calls.enter(bytes, { deadlineMs: context.deadlineMs, kind });
       if (waiting === null) {
         return visit;
       }

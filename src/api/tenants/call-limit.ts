@@ -32,6 +32,9 @@ export interface CallLimitDependencies {
   readonly timers: Pick<DeadlineTimers, "add">;
 }
 
+/** Small calls may overtake their user's queue, and small reads have a reserve for that. */
+export type CallKind = "large" | "smallWrite" | "smallRead";
+
 /** The allowance with which a call has overtaken the queue, or undefined if it has not. */
 type Admission = OvertakingAllowance | undefined;
 
@@ -88,7 +91,10 @@ export class CallLimit {
       this.#rate = rate;
       const options = { perSecond: rate, debtMax: DEBT_SECONDS_MAX * rate };
       this.#credit = rate === 0 ? null : new TokenBucket(options, this.#dependencies.clock);
-      this.#overtaking = new OvertakingAllowance(rate, this.#dependencies.clock);
+      this.#overtaking = new OvertakingAllowance(
+        { rate, runningMax: this.#runningMax },
+        this.#dependencies.clock,
+      );
       this.#timer?.[Symbol.dispose]();
       this.#timer = null;
       this.#beginNext();
@@ -114,14 +120,16 @@ export class CallLimit {
    */
   enter(
     bytes: number,
-    { deadlineMs, isSmall = false }: { readonly deadlineMs: number; readonly isSmall?: boolean },
+    { deadlineMs, kind = "large" }: { readonly deadlineMs: number; readonly kind?: CallKind },
   ): Promise<Admission> | null {
     if (this.tryEnter(bytes)) {
       return null;
     }
+    const isSmall = kind !== "large";
+    const isRead = kind === "smallRead";
     this.#isBehindLarge = !isSmall || (this.#isBehindLarge && this.#waiters.size > 0);
     const isFull = this.#waitingBytes >= WAITING_BYTES_MAX;
-    if (isSmall && this.#tryOvertake(bytes, { isLastChance: isFull })) {
+    if (isSmall && this.#tryOvertake(bytes, { mayUseReserve: isRead && isFull })) {
       this.#begin(bytes);
       return Promise.resolve(this.#overtaking);
     }
@@ -131,7 +139,7 @@ export class CallLimit {
     const { clock, timers } = this.#dependencies;
     return this.#wait(bytes, ({ begin, fail }) =>
       timers.add(waitDeadlineMs(clock.now(), deadlineMs), () => {
-        if (isSmall && this.#tryOvertake(bytes, { isLastChance: true })) {
+        if (isSmall && this.#tryOvertake(bytes, { mayUseReserve: isRead })) {
           begin(this.#overtaking);
         } else {
           fail(this.#refusal());
@@ -173,12 +181,12 @@ export class CallLimit {
     this.#spend(bytes / BYTES_A_CALL);
   }
 
-  #tryOvertake(bytes: number, chance: { readonly isLastChance: boolean }): boolean {
+  #tryOvertake(bytes: number, options: { readonly mayUseReserve: boolean }): boolean {
     const credit = this.#credit?.refill() ?? Infinity;
     this.#isBehindLarge ||= credit < -callsOf(SMALL_BYTES_MAX);
     // A user that has credit is only waiting for its slow calls to end.
     const mayOvertake = this.#isBehindLarge || credit > 0;
-    return mayOvertake && this.#overtaking?.tryEnter(callsOf(bytes), chance) === true;
+    return mayOvertake && this.#overtaking?.tryEnter(callsOf(bytes), options) === true;
   }
 
   async #wait(bytes: number, limit: (waiter: Waiter) => Disposable): Promise<Admission> {
@@ -222,9 +230,12 @@ export class CallLimit {
     }
   }
 
+  get #runningMax(): number {
+    return Math.max(RUNNING_MIN, this.#rate * RUNNING_SHARE);
+  }
+
   #isFree(): boolean {
-    const runningMax = Math.max(RUNNING_MIN, this.#rate * RUNNING_SHARE);
-    return this.#credit === null || (this.#credit.refill() > 0 && this.#running < runningMax);
+    return this.#credit === null || (this.#credit.refill() > 0 && this.#running < this.#runningMax);
   }
 
   #begin(bytes: number): void {

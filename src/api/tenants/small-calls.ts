@@ -1,6 +1,6 @@
 import { KV } from "../../gen/methods.ts";
 import type { etcdserverpb } from "../../gen/proto.js";
-import { SMALL_BYTES_MAX } from "./call-limit.ts";
+import { type CallKind, SMALL_BYTES_MAX } from "./call-limit.ts";
 
 type Operation = etcdserverpb.RequestOp.$Properties;
 
@@ -16,24 +16,27 @@ const DECODERS = new Map<string, (request: Uint8Array) => Operation>([
 const VALUES_MAX = 8;
 
 /**
- * Returns true if a unary call has a short request and will get a short response. `valueBytes`
- * returns the size of the present value of one of the caller's keys.
+ * Classifies a unary call, which is small only if its response is known to be short too.
+ * `valueBytes` returns the size of the present value of one of the caller's keys.
  */
-export function isSmallCall(
+export function kindOfCall(
   { path, request }: { readonly path: string; readonly request: Uint8Array },
   valueBytes: (key: Uint8Array) => number,
-): boolean {
+): CallKind {
   const operation = request.byteLength > SMALL_BYTES_MAX ? null : decode(path, request);
   if (operation === null) {
-    return false;
+    return "large";
   }
   const operations = flatten(operation);
   const keys = operations.flatMap((one) => keyOfReturnedValue(one) ?? []);
-  return (
-    !operations.some(returnsList) &&
-    keys.length <= VALUES_MAX &&
-    keys.reduce((bytes, key) => bytes + valueBytes(key), 0) <= SMALL_BYTES_MAX
-  );
+  if (
+    operations.some(hasResultOfUnknownSize) ||
+    keys.length > VALUES_MAX ||
+    keys.reduce((bytes, key) => bytes + valueBytes(key), 0) > SMALL_BYTES_MAX
+  ) {
+    return "large";
+  }
+  return operations.some((one) => writeOf(one) !== null) ? "smallWrite" : "smallRead";
 }
 
 function decode(path: string, request: Uint8Array): Operation | null {
@@ -53,18 +56,28 @@ function flatten(operation: Operation): readonly Operation[] {
     : [...(txn.success ?? []), ...(txn.failure ?? [])].flatMap(flatten);
 }
 
-function returnsList({ requestRange: range, requestDeleteRange: deletion }: Operation): boolean {
-  return (
-    ((range?.rangeEnd?.length ?? 0) > 0 && range?.countOnly !== true && range?.limit !== 1) ||
-    ((deletion?.rangeEnd?.length ?? 0) > 0 && deletion?.prevKv === true)
-  );
+/** Returns true for a list, and for a value that is not the present one of a given key. */
+function hasResultOfUnknownSize(operation: Operation): boolean {
+  const { requestRange: range, requestDeleteRange: deletion } = operation;
+  if (range === undefined || range === null) {
+    return (deletion?.rangeEnd?.length ?? 0) > 0 && deletion?.prevKv === true;
+  }
+  const isRange = (range.rangeEnd?.length ?? 0) > 0;
+  if (range.keysOnly === true) {
+    return isRange && range.countOnly !== true && range.limit !== 1;
+  }
+  return range.countOnly !== true && (isRange || (range.revision ?? 0) !== 0);
 }
 
 function keyOfReturnedValue(operation: Operation): Uint8Array | null {
-  const { requestRange: range, requestPut: put, requestDeleteRange: deletion } = operation;
+  const { requestRange: range } = operation;
   if (range !== undefined && range !== null) {
     return range.countOnly === true || range.keysOnly === true ? null : (range.key ?? null);
   }
-  const write = put ?? deletion;
+  const write = writeOf(operation);
   return write?.prevKv === true ? (write.key ?? null) : null;
+}
+
+function writeOf({ requestPut, requestDeleteRange }: Operation) {
+  return requestPut ?? requestDeleteRange ?? null;
 }
