@@ -128,7 +128,11 @@ it.each([
   ["the key of a large value", { requestRange: { ...LARGE_KEY, keysOnly: true } }, "smallRead"],
   ["a put over a large value", { requestPut: LARGE_KEY }, "smallWrite"],
   ["a put that returns a large value", { requestPut: { ...LARGE_KEY, prevKv: true } }, "large"],
-  ["nine gets", { requestTxn: { success: Array(9).fill({ requestRange: KEY }) } }, "large"],
+  [
+    "nine gets",
+    { requestTxn: { success: Array.from({ length: 9 }, () => ({ requestRange: KEY })) } },
+    "large",
+  ],
   ["a large put", { requestPut: { ...KEY, value: Buffer.alloc(20_000) } }, "large"],
 ])("classifies a transaction with %s", (_, operation, kind) => {
   const request = KV.Txn.request.encode({ success: [operation] }).finish();
