@@ -105,7 +105,9 @@ export class ProposalRouter {
         this.#hold(null);
         break;
       case "forwarded":
-        proposals.forwarded(batch, core.term());
+        // `core.term()` would miss a term that this turn has just learned. A committed proposal
+        // would then be reported as dropped, and its client would repeat it.
+        proposals.forwarded(batch, core.status().term);
         this.#hold(null);
         break;
       case "dropped":

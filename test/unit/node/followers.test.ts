@@ -61,6 +61,26 @@ describe("a proposal at a follower", () => {
     expect(cluster.rows(2)).toEqual(["again"]);
   });
 
+  it("that is forwarded in the turn that learns of a new leader gets its result", async () => {
+    const first = await startThree();
+    const { node, transport } = cluster.member(2);
+    cluster.network.cut(2, 3);
+    await cluster.during(
+      first.transferLeadership({ nodeId: 3, configurationIndex: null, ...FOREVER }),
+    );
+    await settle();
+    const { term } = cluster.member(3).node.status();
+    expect(node.status().term).toBeLessThan(term);
+
+    cluster.network.heal();
+    const heartbeat = { from: 3, to: 2, term, commit: 0, context: EMPTY_BYTES };
+    transport.receiver?.receive({ type: "heartbeat", ...heartbeat });
+    const proposal = node.propose(bytes("once"), FOREVER);
+
+    await expect(cluster.during(proposal)).resolves.toMatchObject({ term });
+    expect(cluster.rows(2)).toEqual(["once"]);
+  });
+
   it("that got lost while its leader went on has an unknown outcome at its deadline", async () => {
     await startThree();
     const { node, transport } = cluster.member(2);
