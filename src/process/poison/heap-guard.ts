@@ -11,20 +11,24 @@ const FREE = { bytesMin: 28 * MIB, share: 0.2 };
 const USED_MIN: number = 40 * MIB;
 /** Garbage is collected only this far beyond that point, so that not every check collects. */
 const GARBAGE_BYTES: number = 4 * MIB;
-/**
- * The inspector would swallow an interruption that came during its call, so the call ends first.
- */
-const RELEASE_BEFORE_MS = 10;
+/** The timer of `node:vm` counts whole milliseconds, so it may fire a little early. */
+const LEFT_MS_MIN = 5;
 
 /**
- * Keeps a query that allocates without end from crashing the member, whose client would then retry
- * it at the next. The watchdog has `check` called in the middle of a slow query. Nothing can end
- * the query from there, so it is held until its time limit does.
+ * Keeps a query or a trial run that allocates without end from crashing the member, whose client
+ * would then retry it at the next. The watchdog has `check` called in the middle of a slow query,
+ * and the query is held there until its time limit.
+ *
+ * The inspector swallows an interruption that comes during its call. So the watchdog sends a second
+ * one behind a check that is held or late. Only `node:vm` can catch that interruption, and only once
+ * its own time limit has passed, so the query never goes on from the state `ending`.
  */
 export class HeapGuard implements QueryWatch {
   readonly #memory: WatchdogMemory;
   #collect: (() => void) | null = null;
   #hasHeld = false;
+  /** The memory of buffers at the first check of this query. They lie outside the heap. */
+  #externalBytes: number | null = null;
 
   constructor({ memory }: { readonly memory: WatchdogMemory }) {
     this.#memory = memory;
@@ -32,6 +36,7 @@ export class HeapGuard implements QueryWatch {
 
   begin(): void {
     this.#hasHeld = false;
+    this.#externalBytes = null;
     this.#memory.toggleQueries();
   }
 
@@ -39,25 +44,50 @@ export class HeapGuard implements QueryWatch {
     this.#memory.setQuery(name, interruptedInMs);
   }
 
+  settle(): void {
+    const memory = this.#memory;
+    memory.setQuery("", Infinity);
+    const isOver = memory.moveCheck("running", "idle") || memory.moveCheck("held", "idle");
+    if (!isOver && memory.checkState() === "ending") {
+      waitForInterruption();
+    }
+  }
+
   end(): boolean {
     this.#memory.toggleQueries();
+    for (const state of ["running", "held", "ending"] as const) {
+      this.#memory.moveCheck(state, "idle");
+    }
     return this.#hasHeld;
   }
 
   check(): void {
-    const leftMs = (): number =>
-      (this.#memory.runningQuery()?.interruptedInMs ?? 0) - RELEASE_BEFORE_MS;
-    const oldBytes = oldHeapBytes();
-    const usedMax = Math.max(oldBytes - Math.max(FREE.bytesMin, FREE.share * oldBytes), USED_MIN);
-    const excess = (): number => getHeapStatistics().used_heap_size - usedMax;
-    if (leftMs() > 0 && leftMs() < Infinity && excess() > GARBAGE_BYTES) {
+    const memory = this.#memory;
+    const leftMs = memory.runningQuery()?.interruptedInMs ?? Infinity;
+    // Nothing would end the wait of a check that comes between two queries, or after the limit.
+    if (leftMs === Infinity || leftMs < LEFT_MS_MIN) {
+      memory.moveCheck("asked", "idle");
+      return;
+    }
+    memory.moveCheck("asked", "running");
+    if (this.#excessBytes() > GARBAGE_BYTES) {
       this.#collectGarbage();
-      if (excess() > 0) {
+      if (this.#excessBytes() > 0) {
         this.#hasHeld = true;
-        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Math.max(0, leftMs()));
+        memory.moveCheck("running", "held");
       }
     }
-    this.#memory.setChecking(false);
+    if (!memory.moveCheck("running", "idle")) {
+      waitForInterruption();
+    }
+  }
+
+  #excessBytes(): number {
+    const { used_heap_size: used, external_memory: external } = getHeapStatistics();
+    const oldBytes = oldHeapBytes();
+    const usedMax = Math.max(oldBytes - Math.max(FREE.bytesMin, FREE.share * oldBytes), USED_MIN);
+    this.#externalBytes ??= external;
+    return used + Math.max(0, external - this.#externalBytes) - usedMax;
   }
 
   #collectGarbage(): void {
@@ -67,4 +97,8 @@ export class HeapGuard implements QueryWatch {
     }
     this.#collect?.();
   }
+}
+
+function waitForInterruption(): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 }

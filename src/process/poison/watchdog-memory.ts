@@ -14,9 +14,19 @@ const CALLS = 0;
 const IS_NOTED = 1;
 const QUERIES = 2;
 const NAME_BYTES = 3;
-const IS_CHECKING = 4;
+const CHECK = 4;
 const NAME_AT = 48;
 const NAME_BYTES_MAX = 256;
+
+/**
+ * How far a check of the heap has come:
+ * - `asked`: the watchdog has sent its request.
+ * - `running`: the main thread has begun the check. It stays so if the check is interrupted.
+ * - `held`: the heap is nearly full, and the check waits for the query's time limit.
+ * - `ending`: the watchdog has asked for the query's termination, which follows the check.
+ */
+const CHECK_STATES = ["idle", "asked", "running", "held", "ending"] as const;
+export type CheckState = (typeof CHECK_STATES)[number];
 
 /** The memory in which the main thread shows the watchdog what the state machine is doing. */
 export class WatchdogMemory {
@@ -85,9 +95,14 @@ export class WatchdogMemory {
     return { id, name, interruptedInMs: (this.#numbers[2] ?? Infinity) - sharedNowMs() };
   }
 
-  /** Says whether a check of the heap has been asked for, and returns whether it was before. */
-  setChecking(isChecking: boolean): boolean {
-    return Atomics.exchange(this.#counters, IS_CHECKING, isChecking ? 1 : 0) === 1;
+  checkState(): CheckState {
+    return CHECK_STATES[Atomics.load(this.#counters, CHECK)] ?? "idle";
+  }
+
+  /** Returns false, and changes nothing, unless the check is in the state `from`. */
+  moveCheck(from: CheckState, to: CheckState): boolean {
+    const [expected, next] = [CHECK_STATES.indexOf(from), CHECK_STATES.indexOf(to)];
+    return Atomics.compareExchange(this.#counters, CHECK, expected, next) === expected;
   }
 
   commands(): { readonly first: number; readonly last: number } {

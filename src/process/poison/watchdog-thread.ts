@@ -14,8 +14,8 @@ const WARN_AFTER_SECONDS = 3;
 /** How long the main thread gets to log where it is stuck, before the process is killed. */
 const KILL_AFTER_SECONDS = 20;
 /** A query can fill the heap of a small member in a tenth of a second. */
-const HEAP_LOOK_MS = 20;
-/** The heap is not checked this close to a query's interruption, which the check could swallow. */
+const HEAP_LOOK_MS = 10;
+/** No check of the heap begins this close to a query's interruption, which it could swallow. */
 const HEAP_LAST_MS = 30;
 
 const { memory: buffer, dataDir, timeoutSeconds }: WatchdogData = workerData;
@@ -43,13 +43,23 @@ async function watchHeap(): Promise<never> {
     const id = memory.runningQuery()?.id;
     await sleep(HEAP_LOOK_MS);
     const running = memory.runningQuery();
-    const leftMs = running?.interruptedInMs ?? 0;
-    const isDue = running?.id === id && leftMs > HEAP_LAST_MS && leftMs < Infinity;
-    if (isDue && !memory.setChecking(true)) {
-      callMainThread(CHECK_HEAP, null).catch((error: unknown) => {
+    const leftMs = running !== null && running.id === id ? running.interruptedInMs : Infinity;
+    if (leftMs < Infinity) {
+      await guardHeap(leftMs).catch((error: unknown) => {
         log(`the heap of a slow query cannot be checked: ${errorText(error)}`);
       });
     }
+  }
+}
+
+/** `HeapGuard` explains why a query is terminated a second time. */
+async function guardHeap(leftMs: number): Promise<void> {
+  const post = await connect();
+  const isLate = leftMs <= HEAP_LAST_MS;
+  if (memory.moveCheck("held", "ending") || (isLate && memory.moveCheck("running", "ending"))) {
+    post("Runtime.terminateExecution", {});
+  } else if (!isLate && memory.moveCheck("idle", "asked")) {
+    post("Runtime.evaluate", callOf(CHECK_HEAP, null));
   }
 }
 
@@ -98,18 +108,26 @@ function leaveNote(sentence: string): void {
  * signal would not do, because the first process of a container cannot even kill itself.
  */
 async function endProcess(sentence: string): Promise<void> {
-  await callMainThread(END_HUNG, sentence);
+  (await connect())("Runtime.evaluate", callOf(END_HUNG, sentence));
   await sleep(KILL_AFTER_SECONDS * 1000);
   throw new Error("it is blocked outside JavaScript");
 }
 
-async function callMainThread(name: string, argument: string | null): Promise<void> {
+/** Returns a function that sends one message to the inspector of the main thread. */
+async function connect(): Promise<(method: string, parameters: object) => void> {
   const { Session } = await inspector;
-  const session = new Session();
-  session.connectToMainThread();
-  const call = `globalThis[Symbol.for(${JSON.stringify(name)})](${JSON.stringify(argument)})`;
-  session.post("Runtime.evaluate", { expression: call });
-  session.disconnect();
+  return (method, parameters) => {
+    const session = new Session();
+    session.connectToMainThread();
+    session.post(method, parameters);
+    session.disconnect();
+  };
+}
+
+function callOf(name: string, argument: string | null): { readonly expression: string } {
+  return {
+    expression: `globalThis[Symbol.for(${JSON.stringify(name)})](${JSON.stringify(argument)})`,
+  };
 }
 
 /** Writes to the file descriptor, because a thread's `process.stderr` needs the main thread. */
