@@ -1,8 +1,9 @@
+import type { Party } from "../fairness/party.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 import type { HistoryHold, SharedHold } from "../model/history-holds.ts";
 import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
 import type { QueryLimits, RowInspection } from "../state-machine/row-inspection.ts";
-import type { StateMachine } from "../state-machine/types.ts";
+import type { ProposalRefusal, StateMachine } from "../state-machine/types.ts";
 import type { GrpcTransport } from "../transport/grpc-transport.ts";
 import type { NodeLeases } from "./lease/node-leases.ts";
 import type { BackupSource } from "./maintenance/backup-source.ts";
@@ -28,6 +29,19 @@ export interface HoldsPort {
   merge(holds: readonly SharedHold[]): Promise<readonly SharedHold[]>;
   /** Merges the holds of this member and of all others that respond. */
   exchange(): Promise<void>;
+}
+
+/** Tries the commands of a state machine with the option `trialRuns`. */
+export interface TrialPort {
+  /**
+   * Returns the reason if the command in a proposal has run out of time, stack or memory.
+   *
+   * @throws RaftError if this member could not try it. It must not be proposed then either.
+   */
+  whyNotPropose(
+    proposal: Uint8Array,
+    call: { readonly deadlineMs: number; readonly party: Party },
+  ): Promise<ProposalRefusal | null>;
 }
 
 /** What the services need of a custom state machine, besides the methods of `StateMachine`. */
@@ -71,6 +85,8 @@ export interface RunningNode {
   readonly backups?: BackupSource | undefined;
   /** This is null if the node runs the key-value state machine. */
   readonly application: ApplicationPort | null;
+  /** This is absent unless the state machine has the option `trialRuns`. */
+  readonly trials?: TrialPort | undefined;
 }
 
 /**

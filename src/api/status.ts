@@ -1,6 +1,11 @@
 import { type ProposalDropReason, RaftError, type RaftErrorDetail } from "../core/errors.ts";
 import { StateMachineError } from "../state-machine/errors.ts";
-import type { CommandRejection, CommandResult, SessionRefusal } from "../state-machine/types.ts";
+import type {
+  CommandRejection,
+  CommandResult,
+  ProposalRefusal,
+  SessionRefusal,
+} from "../state-machine/types.ts";
 import { StorageError } from "../storage/types.ts";
 import { assertNever } from "../utils/assert.ts";
 import { BudgetError } from "../fairness/fair-budget.ts";
@@ -44,9 +49,10 @@ export const REFUSAL_TRAILER = "raft-refusal";
 
 /**
  * Who refused a command: the state machine, or the client's session (which deduplicates retries). A
- * session's refusal is given as its specific reason.
+ * session's refusal is given as its specific reason. After `trial`, this attempt was not proposed,
+ * which says nothing about earlier attempts.
  */
-export type CommandRefusal = SessionRefusal | "state-machine";
+export type CommandRefusal = SessionRefusal | "state-machine" | "trial";
 
 /**
  * etcd's error text for a missing leader. etcd's clients match it to recognize that a call that
@@ -96,6 +102,12 @@ export function refusalError(refused: Extract<CommandResult, { kind: "rejected" 
   return new RpcError(REJECTION_CODES[code], message, {
     trailers: { [REFUSAL_TRAILER]: refusal },
   });
+}
+
+/** Returns the error for a command that has run out of time, stack or memory in its trial run. */
+export function trialError({ code, message }: ProposalRefusal): RpcError {
+  const refusal: CommandRefusal = "trial";
+  return new RpcError(REJECTION_CODES[code], message, { trailers: { [REFUSAL_TRAILER]: refusal } });
 }
 
 /**

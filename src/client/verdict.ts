@@ -90,6 +90,11 @@ export function judge(
     }
     return { kind: "repeat", progress: { isUncertain: kind !== "query", faults } };
   }
+  // Another member would only stall on the same command. An earlier attempt may have passed its own
+  // trial run on other rows.
+  if (refusalOf(error) === "trial") {
+    return { kind: "fail", outcome: before.isUncertain ? "unknown" : "notDone" };
+  }
   const isRepeatable = kind === "sessionCommand" || kind === "keyedCommand";
   // This one refusal is not kept under a key, so a delayed attempt may succeed after an upgrade.
   if (kind === "keyedCommand" && code === RPC_CODE.UNIMPLEMENTED && before.isUncertain) {

@@ -23,6 +23,7 @@
  * | 16 | checkpoints of long leases |
  * | 17 | custom state machines: stamps with the time and the caller, timers, idempotency keys |
  * | 18 | custom state machines: checks of values and sizes, sessions that have an owner |
+ * | 19 | custom state machines: a command reads a changed index as it is stored |
  */
 export const FORMAT_VERSION_FIRST = 1;
 export const FORMAT_VERSION_COMPACTION = 2;
@@ -41,6 +42,7 @@ export const FORMAT_VERSION_KEYSPACES = 15;
 export const FORMAT_VERSION_CHECKPOINTS = 16;
 export const FORMAT_VERSION_STAMPS = 17;
 export const FORMAT_VERSION_CHECKS = 18;
+export const FORMAT_VERSION_STORED_INDEXES = 19;
 
 /** Returns true if only a cluster with the key-value store can use this format version. */
 export function isKvFormat(used: number): boolean {
@@ -58,5 +60,5 @@ export function formatVersionOfBackup(used: number): number {
 /** The format versions that this program supports, and reports to its peers and in its status. */
 export const FORMAT_VERSIONS: { readonly min: number; readonly max: number } = {
   min: FORMAT_VERSION_FIRST,
-  max: FORMAT_VERSION_CHECKS,
+  max: FORMAT_VERSION_STORED_INDEXES,
 };

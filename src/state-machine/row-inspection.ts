@@ -1,5 +1,6 @@
 import type { Clock } from "../utils/clock.ts";
 import type { LogIndex, Term } from "../raft/types.ts";
+import type { Stamp } from "./stamp.ts";
 
 /** The member passes this to a query, so that the application can decide what its caller sees. */
 export interface QueryOrigin {
@@ -32,6 +33,8 @@ export interface QueryWatch {
   begin(): void;
   /** Names the query that begins, and says when it will be interrupted, which may be never. */
   next(name: string, interruptedInMs: number): void;
+  /** Is called after each query, while its time limit can still interrupt it. */
+  settle?(): void;
   /** Returns true if the last query was held until its interruption, because it filled the heap. */
   end(): boolean;
 }
@@ -54,6 +57,33 @@ export interface LiveQuery extends Disposable {
    * @throws StateMachineError REJECTED if the application refuses the query.
    */
   run(): QueryAnswer;
+}
+
+/** A client's command that has not been proposed yet. */
+export interface TrialCommand {
+  readonly data: Uint8Array;
+  readonly stamp: Stamp | undefined;
+}
+
+export type TrialVerdict =
+  /** The command has ended by itself. Whether it has succeeded does not matter. */
+  | { readonly kind: "passed" }
+  /** The process hardly ran during any of the attempts, so nothing is known about the command. */
+  | { readonly kind: "starved" }
+  | {
+      readonly kind: "refused";
+      readonly resource: "time" | "stack" | "memory";
+      /** This is one of the definition's names, or empty. */
+      readonly name: string;
+      readonly message: string;
+    };
+
+/** Runs commands on the present rows and throws the results away, to see whether they end. */
+export interface TrialRuns {
+  /** The time limit that the module has chosen, or null for the member's default. */
+  readonly timeoutMs: number | null;
+  /** Returns the verdicts on as many of the first commands as fit into a round, perhaps none. */
+  runSome(commands: readonly TrialCommand[], limits: QueryLimits): readonly TrialVerdict[];
 }
 
 export interface IndexReport {
@@ -155,4 +185,6 @@ export interface RowInspection {
   ): readonly (() => QueryAnswer)[];
   /** This is missing in older copies too. */
   readonly administration?: RowAdministration;
+  /** This is missing unless the module has the option `trialRuns`. */
+  readonly trials?: TrialRuns | undefined;
 }

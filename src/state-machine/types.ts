@@ -2,16 +2,9 @@ import type { LogIndex, Term } from "../raft/types.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { KeyValueView, KeyValueWrite, RowRead, RowsRequest } from "../model/key-value.ts";
 import type { QueryOrigin, RowInspection } from "./row-inspection.ts";
+import type { Stamp } from "./stamp.ts";
 
-/** What the member that proposed a command adds to it. No client can set these values. */
-export interface Stamp {
-  /** The Unix time of the proposal. It may be earlier than that of the previous command. */
-  readonly timeMs: number;
-  /** The name of the authenticated caller, or null if the caller is anonymous. */
-  readonly caller: string | null;
-  /** True from format version 18 on, which changes the effect of some commands. */
-  readonly hasChecks?: boolean;
-}
+export type { Stamp };
 
 /**
  * One committed command, in log order. State machines never see empty entries or configuration

@@ -1,7 +1,11 @@
 import { RaftClientError } from "../client/client-error.ts";
 import { PROPOSAL_BYTES_DEFAULT } from "../model/proposal-limits.ts";
-import type { QueryLimits } from "../state-machine/row-inspection.ts";
-import { LIVE_REQUEST_BYTES_MAX, QUERY_SECONDS_DEFAULT } from "../state-machine/rows/checks.ts";
+import type { QueryLimits, TrialRuns } from "../state-machine/row-inspection.ts";
+import {
+  LIVE_REQUEST_BYTES_MAX,
+  QUERY_SECONDS_DEFAULT,
+  trialTimeoutMs,
+} from "../state-machine/rows/checks.ts";
 import { type QueryMemory, queryMemoryOfHeap } from "../state-machine/rows/query-memory.ts";
 import { MIB } from "../utils/byte-units.ts";
 import { mayBeDebugged } from "../utils/debugging.ts";
@@ -17,6 +21,7 @@ export interface TestLimits {
 }
 
 const MEMORY_MIB_DEFAULT = 1024;
+const ELECTION_TIMEOUT_MS_DEFAULT = 1000;
 /** The heap takes this share of a member's memory, of which 48 MiB are for young objects. */
 const HEAP = { share: 0.49, youngMiB: 48 };
 
@@ -43,6 +48,11 @@ export class MemberLimits {
     this.memory = queryMemoryOfHeap((HEAP.share * memoryMiB - HEAP.youngMiB) * MIB);
     const timeoutMs = mayBeDebugged() ? 0 : 1000 * querySeconds;
     this.ofQueries = { timeoutMs, roundMs: 0, clock: { now: () => 0 } };
+  }
+
+  ofTrials({ timeoutMs }: TrialRuns): QueryLimits {
+    const limitMs = timeoutMs ?? trialTimeoutMs(ELECTION_TIMEOUT_MS_DEFAULT);
+    return { ...this.ofQueries, timeoutMs: mayBeDebugged() ? 0 : limitMs };
   }
 
   /** @throws RaftClientError if the request is too large. */

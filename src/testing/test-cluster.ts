@@ -1,9 +1,10 @@
 import { RaftClientError } from "../client/client-error.ts";
 import { type Calls, type StateMachineClient, typedClient } from "../client/typed-client.ts";
 import type { RequestLimits } from "../client/types.ts";
+import { FORMAT_VERSIONS } from "../model/format-versions.ts";
 import type { StateMachineDefinition } from "../state-machine/definition/types.ts";
 import { StateMachineError } from "../state-machine/errors.ts";
-import type { PendingQuery, QueryAnswer } from "../state-machine/row-inspection.ts";
+import type { PendingQuery, QueryAnswer, TrialCommand } from "../state-machine/row-inspection.ts";
 import { COMMAND_BYTES_DEFAULT } from "../state-machine/rows/checks.ts";
 import {
   describeIndex,
@@ -14,7 +15,8 @@ import {
 } from "../state-machine/rows/index-spec.ts";
 import { decodeRowEntry, encodeSwitch } from "../state-machine/rows/row-entry.ts";
 import { UNLISTED_INDEX } from "../state-machine/rows/row-state-machine.ts";
-import type { CommandResult } from "../state-machine/types.ts";
+import { stampOf } from "../state-machine/sessions/session-envelope.ts";
+import type { CommandResult, Stamp } from "../state-machine/types.ts";
 import { type Logger, SILENT_LOGGER } from "../utils/logger.ts";
 import { onSharedAbort } from "../utils/on-abort.ts";
 import { WakeUp } from "../utils/wake-up.ts";
@@ -192,9 +194,29 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
     }
   }
 
+  #stampOf(caller: string | null): Stamp {
+    return stampOf(FORMAT_VERSIONS.max, this.#now, caller);
+  }
+
+  /** @throws RaftClientError if the definition has trial runs, and the command fails its own. */
+  #try(command: TrialCommand): void {
+    const { trials } = this.#twins.rows;
+    const [verdict] = trials?.runSome([command], this.#limits.ofTrials(trials)) ?? [];
+    if (verdict?.kind === "refused") {
+      throw new RaftClientError(verdict.message, {
+        code: "RESOURCE_EXHAUSTED",
+        outcome: "notDone",
+      });
+    }
+    // A real client would turn to another member if the process hardly ran.
+    if (trials !== undefined && verdict?.kind !== "passed") {
+      this.#try(command);
+    }
+  }
+
   /** Applies an entry, and then all steps of the builds that it has begun. */
   async #apply(data: Uint8Array, caller: string | null): Promise<CommandResult> {
-    const stamp = { timeMs: this.#now, caller, hasChecks: true };
+    const stamp = this.#stampOf(caller);
     const nextStep = (): Uint8Array | null => this.#twins.rows.administration?.indexStep() ?? null;
     this.#logged = undefined;
     const result = await this.#twins.apply(data, stamp);
@@ -230,6 +252,7 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
         this.#serially(async () => {
           checkOpen();
           this.#limits.check(data, "call");
+          this.#try({ data, stamp: this.#stampOf(caller) });
           const result = await this.#apply(data, caller);
           if (result.kind === "rejected") {
             throw this.#refusal(result);

@@ -31,7 +31,7 @@ import type { NodeAccess } from "../node-access.ts";
 import { auditFailure, type ProposalCall, stepOf } from "../propose-command.ts";
 import type { ServedNode } from "../served-node.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
-import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus } from "../status.ts";
+import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus, trialError } from "../status.ts";
 import { LiveQueryStreams } from "./live-query-streams.ts";
 import { locateMembers } from "./member-list.ts";
 import { ProposalStream } from "./proposal-stream.ts";
@@ -133,11 +133,11 @@ async function openSession(
 
 async function propose(
   request: raft.v1.ProposeRequest,
-  { deadlineMs, caller, peer, trace }: ProposalCall,
+  { deadlineMs, caller, peer, trace, party }: ProposalCall & Pick<RpcContext, "party">,
   { access }: ClientServiceDependencies,
 ): Promise<raft.v1.ProposeResponse.$Shape> {
   const sequence = checkInteger(request.sequence, "sequence");
-  const { node, stateMachine, kv, leases, application } = access.running();
+  const { node, stateMachine, kv, leases, application, trials } = access.running();
   let decoded: KvCommand | null = null;
   if (kv !== null && leases !== null) {
     decoded = checkRawCommand(request.data, { machine: kv, leases });
@@ -155,6 +155,10 @@ async function propose(
     application?.stamp(proposal, { deadlineMs, caller: nameOfCaller(caller), failsFast: true }) ??
     proposal;
   const data = stamped instanceof Promise ? await stamped : stamped;
+  const refusal = trials && (await trials.whyNotPropose(data, { deadlineMs, party }));
+  if (refusal) {
+    throw trialError(refusal);
+  }
   const audited = decoded && trace?.proposing(command);
   if (decoded?.type === "compact") {
     trace?.announce({ compact: decoded.revision });
@@ -214,7 +218,7 @@ function proposeStream(
       requests,
       stopping: context.stopping,
       propose: async (request) => {
-        const step = stepOf(context, options, dependencies.clock);
+        const step = { ...stepOf(context, options, dependencies.clock), party: context.party };
         try {
           return await propose(request, step, dependencies);
         } catch (error) {

@@ -1,5 +1,10 @@
-import { FORMAT_VERSION_CHECKS, FORMAT_VERSION_STAMPS } from "../../model/format-versions.ts";
+import {
+  FORMAT_VERSION_CHECKS,
+  FORMAT_VERSION_STAMPS,
+  FORMAT_VERSION_STORED_INDEXES,
+} from "../../model/format-versions.ts";
 import type { RaftNode } from "../../node.ts";
+import { whyIndexesMayDiffer } from "../../state-machine/rows/index-spec.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { FormatSwitch } from "./format-switch.ts";
@@ -39,7 +44,19 @@ export function createApplicationParts(
     chores.push(switchTo(FORMAT_VERSION_STAMPS), new TimerFiring({ ...dependencies, application }));
   }
   if (rows?.administration !== undefined) {
-    chores.push(buildIndexes({ ...dependencies, administration: rows.administration }));
+    const { administration } = rows;
+    chores.push(
+      buildIndexes({ ...dependencies, administration }),
+      switchTo(FORMAT_VERSION_STORED_INDEXES),
+    );
+    const warning = whyIndexesMayDiffer({
+      declared: administration.declaredIndexes,
+      stored: administration.indexes(),
+      formatVersion: dependencies.formatUsed(),
+    });
+    if (warning !== null) {
+      dependencies.logger.warn(warning);
+    }
   }
   // Every machine that has sessions needs this version, which gives them owners.
   if (!options.keepsOwnStore) {

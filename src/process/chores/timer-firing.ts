@@ -15,7 +15,7 @@ export interface TimerFiringDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "propose">;
   readonly application: Pick<
     Application,
-    "rows" | "nowMs" | "needsBeginning" | "begin" | "hasChecks"
+    "rows" | "nowMs" | "needsBeginning" | "begin" | "stampAt"
   >;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -62,7 +62,7 @@ export class TimerFiring implements Disposable {
       }
       const due = application.rows?.dueTimers({ nowMs, limit: IN_FLIGHT_MAX }) ?? [];
       const call = { deadlineMs: clock.now() + ROUND_TIMEOUT_MS, client: "timers" };
-      const stamp = { timeMs: nowMs, caller: null, hasChecks: application.hasChecks() };
+      const stamp = application.stampAt(nowMs, null);
       const outcomes = await Promise.allSettled(
         due.map(({ firing }) => node.propose(encodeStamped(stamp, firing), call)),
       );

@@ -5,8 +5,12 @@ import { FORMAT_VERSION_CHECKS, FORMAT_VERSION_STAMPS } from "../../model/format
 import type { RaftNode, RequestOptions } from "../../node.ts";
 import type { NodeId } from "../../raft/index.ts";
 import type { QueryWatch, RowInspection } from "../../state-machine/row-inspection.ts";
-import { encodeOpenSession, encodeStamped } from "../../state-machine/sessions/session-envelope.ts";
-import type { RulesVersions } from "../../state-machine/types.ts";
+import {
+  encodeOpenSession,
+  encodeStamped,
+  stampOf,
+} from "../../state-machine/sessions/session-envelope.ts";
+import type { RulesVersions, Stamp } from "../../state-machine/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { mayBeDebugged } from "../../utils/debugging.ts";
 
@@ -89,7 +93,7 @@ export class Application implements ApplicationPort {
     const timeMs = this.#preparing === null && this.#hasBegun() ? this.nowMs() : null;
     return timeMs === null
       ? this.#whenPrepared(call).then(() => this.stamp(proposal, call))
-      : encodeStamped({ timeMs, caller: call.caller, hasChecks: this.hasChecks() }, proposal);
+      : encodeStamped(this.stampAt(timeMs, call.caller), proposal);
   }
 
   async openSession(call: StampedCall): Promise<Uint8Array> {
@@ -97,8 +101,8 @@ export class Application implements ApplicationPort {
     while (this.#hasFounded && !this.#hasBegun() && this.#usesStamps(call.caller)) {
       await this.#whenPrepared(call);
     }
-    const { random = Math.random } = this.#dependencies;
-    return this.#canBeStamped && this.hasChecks()
+    const { random = Math.random, formatUsed } = this.#dependencies;
+    return this.#canBeStamped && formatUsed() >= FORMAT_VERSION_CHECKS
       ? await this.stamp(encodeOpenSession(Math.floor(random() * 2 ** 52)), call)
       : encodeOpenSession();
   }
@@ -112,20 +116,20 @@ export class Application implements ApplicationPort {
     const { usable } = this.#dependencies.node.status().formats;
     if (this.rows !== null && usable >= FORMAT_VERSION_CHECKS) {
       // A switch carries the limit and the indexes of its version, which a later module lacks.
-      const hasChecks = this.hasChecks() || this.#hasIndexes();
-      return version < rules.known ? null : this.#stampSwitch(rules, { version, hasChecks });
+      const formatMin = this.#hasIndexes() ? FORMAT_VERSION_CHECKS : 0;
+      return version < rules.known ? null : this.#stampSwitch(rules, { version, formatMin });
     }
     if (this.#hasIndexes()) {
       return null;
     }
     return this.rows !== null && usable >= FORMAT_VERSION_STAMPS
-      ? this.#stampSwitch(rules, { version, hasChecks: this.hasChecks() })
+      ? this.#stampSwitch(rules, { version, formatMin: 0 })
       : rules.switchTo(version);
   }
 
-  /** Returns true if new stamps are those of format version 18. */
-  hasChecks(): boolean {
-    return this.#dependencies.formatUsed() >= FORMAT_VERSION_CHECKS;
+  /** Returns a stamp of the format version that the cluster uses. */
+  stampAt(timeMs: number, caller: string | null): Stamp {
+    return stampOf(this.#dependencies.formatUsed(), timeMs, caller);
   }
 
   /** Returns the cluster's time, or null while this member does not know it yet. */
@@ -177,8 +181,9 @@ export class Application implements ApplicationPort {
     const allHaveChecks = formats.usable >= FORMAT_VERSION_CHECKS;
     const version = shared < rules.known && allHaveChecks ? rules.used() : shared;
     const isNew = this.#hasFounded && allHaveChecks;
-    const hasChecks = isNew || this.hasChecks() || (version === rules.known && this.#hasIndexes());
-    const stamped = this.#stampSwitch(rules, { version, hasChecks });
+    const needed = version === rules.known && this.#hasIndexes() ? FORMAT_VERSION_CHECKS : 0;
+    const formatMin = isNew ? formats.usable : needed;
+    const stamped = this.#stampSwitch(rules, { version, formatMin });
     if (stamped !== null) {
       await node.propose(stamped, call);
     }
@@ -190,10 +195,11 @@ export class Application implements ApplicationPort {
    */
   #stampSwitch(
     rules: RulesVersions,
-    { version, hasChecks }: { readonly version: number; readonly hasChecks: boolean },
+    { version, formatMin }: { readonly version: number; readonly formatMin: number },
   ): Uint8Array | null {
     const timeMs = this.nowMs();
-    const stamp = timeMs === null ? null : { timeMs, caller: null, hasChecks };
+    const format = Math.max(formatMin, this.#dependencies.formatUsed());
+    const stamp = timeMs === null ? null : stampOf(format, timeMs, null);
     return stamp && encodeStamped(stamp, rules.switchTo(version, stamp));
   }
 

@@ -30,11 +30,16 @@ export class MachineCallMetrics {
     "How long the commands, queries and timers of a definition have run, without the time for consensus",
     { buckets: BUCKETS, labels: ["kind", "name"] },
   );
+  readonly #refusals = this.#set.counter(
+    "raft_machine_trials_refused_total",
+    "Commands that this member has not proposed, because their trial run ran out of a resource: time, stack or memory",
+    ["name", "resource"],
+  );
 
   constructor({ registry }: { readonly registry: Registry }) {
     this.#set.readCounter(
       "raft_machine_calls_total",
-      "Commands, queries and timers of a definition, by their outcome: ok, refused, invalid, limit, bug or unavailable. The leader counts commands and timers, and each member counts its own queries",
+      "Commands, queries and timers of a definition, by their outcome: ok, refused, invalid, limit, bug or unavailable. The leader counts commands and timers, and each member counts its own queries and failed trial runs",
       {
         labels: ["kind", "name", "outcome"],
         read: () =>
@@ -71,6 +76,13 @@ export class MachineCallMetrics {
       called: (call) => this.#count(call),
     });
     return { [Symbol.dispose]: stop };
+  }
+
+  /** Counts a command that has failed its trial run, which the dashboard shows among its errors. */
+  countRefusal({ name, resource }: { readonly name: string; readonly resource: string }): void {
+    this.#refusals.inc({ name, resource });
+    const outcomes = this.#tallies.command.get(name)?.outcomes;
+    outcomes?.set("limit", (outcomes.get("limit") ?? 0) + 1);
   }
 
   totals(): readonly CallTotals[] {

@@ -2,7 +2,7 @@ import { MemberAuth } from "../../api/auth/member-auth.ts";
 import { snapshotFile } from "../../api/maintenance/snapshot-file.ts";
 import { PASSIVE_APPLY_WATCH } from "../../core/apply-watch.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { FORMAT_VERSION_CHECKS } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_STORED_INDEXES } from "../../model/format-versions.ts";
 import type { RowInspection } from "../../state-machine/row-inspection.ts";
 import { SessionStateMachine } from "../../state-machine/sessions/session-state-machine.ts";
 import type { RulesVersions, StateMachine, StateStore } from "../../state-machine/types.ts";
@@ -19,6 +19,7 @@ import {
   whyWrongMachine,
   withTrialMachine,
 } from "../hosting/trial-machine.ts";
+import { TrialQueue } from "../hosting/trial-queue.ts";
 import { raiseIndex } from "../identity/index-raise.ts";
 import { installOwnStore, whyOwnStoreUnfit } from "../identity/own-store.ts";
 import { StoredAuthMode } from "../identity/stored-auth-mode.ts";
@@ -37,7 +38,7 @@ export function customKind(choice: CustomChoice): MachineKind {
   return {
     hasKeys: false,
     hasValueFiles: false,
-    firstFormatVersion: FORMAT_VERSION_CHECKS,
+    firstFormatVersion: FORMAT_VERSION_STORED_INDEXES,
     raised: "index",
     carriesAccess: false,
     async load() {
@@ -149,10 +150,24 @@ async function start(
     },
   );
   const counting = rows?.administration && parts.callMetrics.observe(rows.administration, node);
+  const trials =
+    rows?.trials && stateMachine instanceof SessionStateMachine
+      ? new TrialQueue(
+          { electionTimeoutMs: options.electionTicks * options.tickMs },
+          {
+            trials: rows.trials,
+            newCommandIn: (proposal) => stateMachine.newCommandIn(proposal),
+            refused: (verdict) => parts.callMetrics.countRefusal(verdict),
+            watch: parts.applyWatch?.queries,
+            clock,
+            logger,
+          },
+        )
+      : undefined;
   const machine = { keepsOwnStore, rulesVersions, rowInspection: rows };
   const backups = createBackupSource(options.choice, { node, store, machine });
   return {
-    served: { stateMachine, kv: null, leases: null, application, backups },
+    served: { stateMachine, kv: null, leases: null, application, backups, trials },
     shown: { observer },
     isHashExact: false,
     readCopies: () => {

@@ -1,6 +1,7 @@
 import { emitWarning } from "node:process";
 import { AdminToken, bearerTokenIn, type TokenSet } from "../../api/admin-token.ts";
 import type { StateMachineClient } from "../../client/typed-client.ts";
+import { CLUSTER_PARTY } from "../../fairness/party.ts";
 import type { Leadership, RaftNode } from "../../node.ts";
 import type { StateMachineDefinition } from "../../state-machine/definition/types.ts";
 import { decodeJson, encodeJson } from "../../state-machine/rows/json.ts";
@@ -95,11 +96,15 @@ export class Member {
   ): Promise<unknown> {
     const deadlineMs = performance.now() + timeoutMs;
     const { node, served } = this.#process.running();
-    const { application } = served;
+    const { application, trials } = served;
     const proposal = encodeJson(command);
     const stamped = application?.stamp(proposal, { deadlineMs, caller: null }) ?? proposal;
     const data = stamped instanceof Promise ? await stamped : stamped;
-    const { result } = await node.propose(data, { deadlineMs });
+    const refusal =
+      trials && (await trials.whyNotPropose(data, { deadlineMs, party: CLUSTER_PARTY }));
+    const { result } = refusal
+      ? { result: { kind: "rejected", ...refusal } as const }
+      : await node.propose(data, { deadlineMs });
     if (result.kind === "rejected") {
       throw Object.assign(new Error(result.message), { code: result.code });
     }

@@ -6,7 +6,7 @@ import { INDEXES, UNLISTED } from "../rows/index-spec.ts";
 import { encodeJson } from "../rows/json.ts";
 import { findLostValue } from "../rows/lost-values.ts";
 import { builtInTypeOf, messageOf, ruleError } from "../rows/row-refusal.ts";
-import type { Log, ReadableRows } from "../rows/types.ts";
+import type { Log, ReadableRows, TrialOption } from "../rows/types.ts";
 import { checkReturned } from "../rows/value-encoder.ts";
 import { declaredIndexes, type ListedTable, unlistedIndexes } from "./table.ts";
 import { typedTimers } from "./timer.ts";
@@ -62,10 +62,12 @@ export function defineStateMachine<
   readonly version?: number;
   /** What one command may write: 4 MiB by default, up to 64 MiB. A change needs a new version. */
   readonly commandBytesMax?: number;
+  /** Tries each command before it enters the log, so that an endless one fails only its call. */
+  readonly trialRuns?: TrialOption;
   /** The commands and timers that mainly delete rows. A nearly full volume prefers these. */
   readonly freeingSpace?: readonly (NoInfer<keyof C & string> | Timer<never>)[];
 }): StateMachineDefinition<C, Q> {
-  const { version = 1, freeingSpace = [], commandBytesMax } = definition;
+  const { version = 1, freeingSpace = [], commandBytesMax, trialRuns } = definition;
   const timerList: readonly Timer<never>[] = definition.timers ?? [];
   const commands = functionsOf("commands", definition.commands);
   const queries = functionsOf("queries", definition.queries);
@@ -91,6 +93,7 @@ export function defineStateMachine<
     ...(indexes.length === 0 ? {} : { [INDEXES]: indexes }),
     ...(unlistedIndexes().length === 0 ? {} : { [UNLISTED]: unlistedIndexes }),
     ...(commandBytesMax === undefined ? {} : { commandBytesMax }),
+    ...(trialRuns === undefined ? {} : { trialRuns }),
     needsStamps: true,
     commands: definition.commands,
     queries: definition.queries,

@@ -109,9 +109,12 @@ interface Bounds {
   readonly reverse?: boolean | undefined;
 }
 
-export function createIndex(spec: IndexSpec): Index<unknown, Bounds> {
-  const name = nameOfIndex(spec);
-  const prefix = `${spec.table}/`;
+export function createIndex(declared: IndexSpec): Index<unknown, Bounds> {
+  const name = nameOfIndex(declared);
+  const prefix = `${declared.table}/`;
+  // Bounds, cursors and the texts of refusals must all follow the fields that are in force.
+  const resolve = (rows: ReadableRows): IndexSpec =>
+    checksOf(rows)?.indexes?.resolve?.(declared) ?? declared;
   function* entries(
     rows: ReadableRows,
     bounds: Bounds,
@@ -122,6 +125,7 @@ export function createIndex(spec: IndexSpec): Index<unknown, Bounds> {
       const sentence = `the index ${name} needs the rows of the context, at a member of release 0.6.0 or newer`;
       throw ruleError("FAILED_PRECONDITION", sentence);
     }
+    const spec = resolve(rows);
     const range = {
       ...valuesOf(spec, bounds),
       reverse: bounds.reverse === true,
@@ -141,18 +145,20 @@ export function createIndex(spec: IndexSpec): Index<unknown, Bounds> {
       const [entry] = entries(rows, bounds, null);
       return entry && { key: entry[0], value: entry[1] };
     },
-    page: (rows, options = {}) =>
-      pageOf(
+    page(rows, options = {}) {
+      const { on } = resolve(rows);
+      return pageOf(
         {
           name,
           bounds: BOUNDS,
-          valueCount: spec.on.length,
-          valuesOf: (value) => spec.on.map((field) => fieldOfRow(value, field)),
+          valueCount: on.length,
+          valuesOf: (value) => on.map((field) => fieldOfRow(value, field)),
           entries: (after) => entries(rows, options, after),
         },
         options,
-      ),
-    isReady: (rows) => checksOf(rows)?.indexes?.isReady(spec) === true,
+      );
+    },
+    isReady: (rows) => checksOf(rows)?.indexes?.isReady(declared, { isResolved: true }) === true,
   };
 }
 

@@ -22,6 +22,11 @@ export const INPUT_VALUES_MAX = 100_000;
 export const QUERY_SECONDS_DEFAULT = 2;
 export const LIVE_REQUEST_BYTES_MAX: number = 16 * 1024;
 
+/** Returns the default limit of a trial run, during which a leader sends no heartbeats. */
+export function trialTimeoutMs(electionTimeoutMs: number): number {
+  return Math.min(1000 * QUERY_SECONDS_DEFAULT, Math.ceil(0.4 * electionTimeoutMs));
+}
+
 /** A mistake usually repeats with every command, so only every so many are logged. */
 export const WARN_EVERY = 1000;
 const KEY_CHARACTERS_SHOWN = 200;

@@ -23,16 +23,28 @@ export function indexReader(dependencies: {
   readonly raw: RawRows;
   readonly rows: Pick<ReadableRows, "get">;
   readonly fail: (error: Error) => never;
+  /**
+   * Says how the call treats an index whose stored fields differ from the module's:
+   * - `missing`: it cannot read the index, as before format version 19.
+   * - `ready`: it reads the stored index, exactly as the previous module does.
+   * - `readable`: it can read the stored index, but `isReady` says whether the new one is built. A
+   *   query need not agree with other members, and may use the new fields behind that check.
+   */
+  readonly changed: () => "missing" | "ready" | "readable";
 }): IndexReader {
-  const { raw, rows, fail } = dependencies;
-  const find = (spec: IndexSpec): StoredIndex | null => {
+  const { raw, rows, fail, changed } = dependencies;
+  const stored = (spec: IndexSpec): StoredIndex | null => {
     const row = raw.getRaw(catalogKey(spec));
-    const index = row && decodeIndex(row);
+    return row && decodeIndex(row);
+  };
+  const find = (spec: IndexSpec): StoredIndex | null => {
+    const index = stored(spec);
     return index !== null && isSameIndex(index, spec) ? index : null;
   };
   return {
-    isReady: (spec) => {
-      const index = find(spec);
+    resolve: (spec) => (changed() === "missing" ? spec : (stored(spec) ?? spec)),
+    isReady: (spec, { isResolved = false } = {}) => {
+      const index = isResolved && changed() === "ready" ? stored(spec) : find(spec);
       return index !== null && stateOf(index) === "ready";
     },
     *entries(spec, range) {

@@ -3,6 +3,8 @@ import { type Context, createContext, Script } from "node:vm";
 import { errorCode } from "../../utils/thrown.ts";
 
 const FIRST_UNROLLING_NODE = 23;
+/** A call that reads rows ends itself at its limit, so it is interrupted a little later. */
+export const INTERRUPTED_AFTER = 1.1;
 
 let caller: { readonly script: Script; readonly context: Context } | null = null;
 
@@ -43,4 +45,11 @@ export function runInterruptibly(call: () => void, timeoutMs: number): boolean {
   } finally {
     context["call"] = null;
   }
+}
+
+/** Returns the CPU time of this thread. Before Node.js 22.19, it is that of the whole process. */
+export function threadCpuMs(): number {
+  const newer: NodeJS.Process & { readonly threadCpuUsage?: () => NodeJS.CpuUsage } = process;
+  const { user, system } = newer.threadCpuUsage?.() ?? process.cpuUsage();
+  return (user + system) / 1000;
 }

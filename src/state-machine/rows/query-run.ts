@@ -150,7 +150,12 @@ export class QueryRun implements Disposable {
     };
     const recorded = reads?.record(plain) ?? plain;
     const raw = reads?.recordRaw(draft) ?? draft;
-    const indexes = indexReader({ raw, rows: recorded, fail: (error) => draft.fail(error) });
+    const indexes = indexReader({
+      raw,
+      rows: recorded,
+      fail: (error) => draft.fail(error),
+      changed: () => "readable",
+    });
     const rows = Object.assign(recorded, { [CHECKS]: { ...this.#checks, indexes } });
     const context = withLazyVersion({ caller, log }, () =>
       readVersion({ get: (key) => draft.getRaw(key) }),

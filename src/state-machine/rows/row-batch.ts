@@ -79,6 +79,8 @@ export interface RowBatchDependencies {
   readonly reports: ReportDependencies;
   /** Is told of the indexes of a table that is written while the module's version is in force. */
   readonly expectIndexes: (specs: readonly IndexSpec[]) => void;
+  /** Is called before each read of the application, and may throw to end a trial run. */
+  readonly reading?: () => void;
   readonly logger: Logger;
 }
 
@@ -103,6 +105,7 @@ export class RowBatch implements Disposable {
   /** This is null until the cluster's first stamped entry. */
   #books: Books | null;
   #version: number;
+  #readsStoredIndexes = false;
   #failedTimers = 0;
   #writes = 0;
   #resultBytes = 0;
@@ -140,6 +143,9 @@ export class RowBatch implements Disposable {
       raw: draft,
       rows: draft,
       fail: (error) => draft.fail(error),
+      // The indexes of the module's own version are those that are stored.
+      changed: () =>
+        this.#readsStoredIndexes && this.#version < dependencies.known ? "ready" : "missing",
     });
     this.#books = ledger && this.#openBooks({ ...ledger });
     this.#version = readVersion(view);
@@ -163,6 +169,7 @@ export class RowBatch implements Disposable {
   apply({ data, index, term, stamp }: Command): CommandResult {
     this.#draft.beginCommand();
     this.#readBytes = 0;
+    this.#readsStoredIndexes = stamp?.readsStoredIndexes === true;
     const isFirst = this.#books === null;
     if (stamp !== undefined) {
       this.#takeStamp(stamp, index);
@@ -237,6 +244,7 @@ export class RowBatch implements Disposable {
 
   /** Unlike a query's budget, this limit must be the same on all members. */
   #reading(weight: number): void {
+    this.#dependencies.reading?.();
     this.#readBytes += weight;
     const bytesMax = READS_PER_WRITE * this.#draft.limit.bytes;
     if (this.#readBytes > bytesMax && this.#mode === "refuse") {

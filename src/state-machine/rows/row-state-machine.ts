@@ -30,12 +30,14 @@ import { assert } from "../../utils/assert.ts";
 import { callNamesOf, type ReportDependencies } from "./call-reports.ts";
 import { type CheckMode, COMMAND_BYTES_DEFAULT, COMMAND_BYTES_MAX } from "./checks.ts";
 import { type MissingParts, missingParts } from "./command-context.ts";
+import { checkTrialOption, CommandTrials } from "./command-trials.ts";
 import { listFailedTimers } from "./failed-timers.ts";
 import { type Catalog, checkIndexes, inForce, readCatalog, reportOf } from "./index-catalog.ts";
 import { describeIndex, indexesOf, type IndexSpec, isSameIndex } from "./index-spec.ts";
 import { decodeStored } from "./json.ts";
 import { type Ledger, readLedger } from "./ledger.ts";
 import { type Follower, LiveQueries } from "./live-queries.ts";
+import { NO_LOG } from "./no-log.ts";
 import { type QueryMemory, queryMemoryOfHeap } from "./query-memory.ts";
 import { QueryRun, type QueryRunDependencies } from "./query-run.ts";
 import { ReadRanges } from "./read-ranges.ts";
@@ -67,15 +69,6 @@ const ROW_BYTES_MAX: number = COMMAND_BYTES_MAX + 64;
 export const UNLISTED_INDEX =
   "an index has no effect, because its table is missing from the tables of defineStateMachine";
 const NO_LIMITS: QueryLimits = { timeoutMs: 0, roundMs: 0, clock: { now: () => 0 } };
-const ignore = (): void => undefined;
-/** Importing `SILENT_LOGGER` would load the logging library with every state machine. */
-const NO_LOG: Logger = {
-  debug: ignore,
-  info: ignore,
-  warn: ignore,
-  error: ignore,
-  child: () => NO_LOG,
-};
 
 /**
  * Builds a state machine from the user's `apply` and `query` functions, which read and write rows.
@@ -107,6 +100,7 @@ export function rowMachineWith(
       `commandBytesMax must be an integer from ${COMMAND_BYTES_DEFAULT} to ${COMMAND_BYTES_MAX}, found ${String(bytes)}`,
     );
   }
+  checkTrialOption(rules.trialRuns);
   return (_options, dependencies) => new RowStateMachine({ rules, version, memory }, dependencies);
 }
 
@@ -389,6 +383,18 @@ class RowStateMachine implements StateMachine {
       follow: (request, options) => this.#follow(request, options),
       answerSome: (queries, limits) => this.#answerSome(queries, limits),
       administration: this.#administration(),
+      trials: this.#rules.trialRuns
+        ? new CommandTrials({
+            rules: this.#rules,
+            known: this.#known,
+            names: this.#reports.names,
+            state: () => ({
+              view: this.#store.view(),
+              ledger: this.#ledger,
+              catalog: this.#catalog,
+            }),
+          })
+        : undefined,
     };
   }
 

@@ -1,15 +1,13 @@
 import { MIB } from "../../utils/byte-units.ts";
 import type { Logger } from "../../utils/logger.ts";
 import type { QueryLimits } from "../row-inspection.ts";
-import { runInterruptibly } from "./interruptible.ts";
+import { INTERRUPTED_AFTER, runInterruptibly } from "./interruptible.ts";
 import { type QueryRun, rejected } from "./query-run.ts";
 import { ruleError } from "./row-refusal.ts";
 import { withoutStrayPromises } from "./stray-promises.ts";
 
 /** Further queries wait for the next round once the results of this one are so large. */
 const ROUND_BYTES_MAX: number = MIB;
-/** A query that reads rows ends itself at its limit, so it is interrupted a little later. */
-const INTERRUPTED_AFTER = 1.1;
 /**
  * A query that has run out of time gets a tenth of it for a minute, so that retries cost little.
  */
@@ -61,7 +59,10 @@ export class TimedQueries {
             error: ruleError("RESOURCE_EXHAUSTED", `${run.name} ${FILLED}: ${ADVICE}`),
           };
         } else {
-          runInterruptibly(() => start(limitMs), ownMs);
+          runInterruptibly(() => {
+            start(limitMs);
+            watch?.settle?.();
+          }, ownMs);
         }
         const { outcome } = run;
         if (outcome === null || outcome === "late") {

@@ -92,6 +92,9 @@ export interface StampedContext extends CommandContext {
   readonly log: Log;
 }
 
+/** By default, a trial run may take 40 % of the election timeout, and at most two seconds. */
+export type TrialOption = boolean | { readonly timeoutMs: number };
+
 /**
  * A replicated application that keeps its state in rows. A module for `raft-node --state-machine`
  * exports these as functions. Commands, requests and results are JSON.
@@ -120,6 +123,11 @@ export interface RowRules {
    * takes effect with the next `version`, and all members need the memory for it.
    */
   readonly commandBytesMax?: number;
+  /**
+   * If this is set, the member that receives a command first runs it on its present rows, and does
+   * not propose it if that runs out of time, stack or memory. Changing it needs no new `version`.
+   */
+  readonly trialRuns?: TrialOption;
   /** True for commands that free more space than they need: a full volume accepts only these. */
   freesSpace?(command: unknown): boolean;
 }

@@ -1,5 +1,9 @@
 import { Buffer } from "node:buffer";
-import { FORMAT_VERSION_CHECKS, FORMAT_VERSION_STAMPS } from "../../model/format-versions.ts";
+import {
+  FORMAT_VERSION_CHECKS,
+  FORMAT_VERSION_STAMPS,
+  FORMAT_VERSION_STORED_INDEXES,
+} from "../../model/format-versions.ts";
 import { asBuffer, undecodable } from "../bytes.ts";
 import { ByteReader, ByteWriter, varintBytes, writeVarint } from "../../utils/bytes.ts";
 import { StateMachineError } from "../errors.ts";
@@ -46,9 +50,11 @@ const KIND_OPEN = 2;
 const KIND_REQUEST = 3;
 const KIND_STAMPED = 4;
 const KIND_CHECKED = 5;
+const KIND_STORED_INDEXES = 6;
 const VARINT_BYTES_MAX = 8;
 const STAMPED_HEADER: Uint8Array = header(KIND_STAMPED);
 const CHECKED_HEADER: Uint8Array = header(KIND_CHECKED);
+const STORED_INDEXES_HEADER: Uint8Array = header(KIND_STORED_INDEXES);
 
 /**
  * Returns true if the bytes begin like a session envelope (the header that ties a command to a
@@ -98,12 +104,14 @@ export function encodeSessionProposal(request: SessionRequest, data: Uint8Array)
  * forge one, because `encodePlainProposal` wraps whatever looks like an envelope.
  */
 export function encodeStamped(stamp: Stamp, proposal: Uint8Array): Uint8Array {
-  const { timeMs, caller, hasChecks = false } = stamp;
+  const { timeMs, caller, hasChecks = false, readsStoredIndexes = false } = stamp;
   const callerBytes = caller === null ? 0 : Buffer.byteLength(caller);
   const bytes = Buffer.allocUnsafe(
     HEADER_BYTES + 2 * VARINT_BYTES_MAX + callerBytes + proposal.length,
   );
-  bytes.set(hasChecks ? CHECKED_HEADER : STAMPED_HEADER);
+  bytes.set(
+    readsStoredIndexes ? STORED_INDEXES_HEADER : hasChecks ? CHECKED_HEADER : STAMPED_HEADER,
+  );
   let at = writeVarint(bytes, writeVarint(bytes, HEADER_BYTES, timeMs), callerBytes);
   at += caller === null ? 0 : bytes.write(caller, at);
   bytes.set(proposal, at);
@@ -111,13 +119,27 @@ export function encodeStamped(stamp: Stamp, proposal: Uint8Array): Uint8Array {
 }
 
 export function isStamped(bytes: Uint8Array): boolean {
-  const isStamp = bytes[5] === KIND_STAMPED || bytes[5] === KIND_CHECKED;
+  const kind = bytes[5];
+  const isStamp = kind === KIND_STAMPED || kind === KIND_CHECKED || kind === KIND_STORED_INDEXES;
   return isStamp && hasMark(bytes) && bytes[4] === SESSION_FORMAT;
 }
 
 /** Returns the format version that a stamped entry needs. */
 export function formatVersionOfStamp(bytes: Uint8Array): number {
+  if (bytes[5] === KIND_STORED_INDEXES) {
+    return FORMAT_VERSION_STORED_INDEXES;
+  }
   return bytes[5] === KIND_CHECKED ? FORMAT_VERSION_CHECKS : FORMAT_VERSION_STAMPS;
+}
+
+/** Returns the stamp that an entry gets in a cluster with this format version. */
+export function stampOf(formatVersion: number, timeMs: number, caller: string | null): Stamp {
+  if (formatVersion >= FORMAT_VERSION_STORED_INDEXES) {
+    return { timeMs, caller, hasChecks: true, readsStoredIndexes: true };
+  }
+  return formatVersion >= FORMAT_VERSION_CHECKS
+    ? { timeMs, caller, hasChecks: true }
+    : { timeMs, caller };
 }
 
 /**
@@ -135,9 +157,10 @@ export function decodeStamped(bytes: Uint8Array): {
   const reader = new ByteReader(bytes, { start: HEADER_BYTES, fail: undecodable });
   const timeMs = reader.varint("the time");
   const caller = asBuffer(reader.bytes("the caller")).toString() || null;
-  const stamp =
-    bytes[5] === KIND_CHECKED ? { timeMs, caller, hasChecks: true } : { timeMs, caller };
-  return { stamp, proposal: commandOf(reader) };
+  return {
+    stamp: stampOf(formatVersionOfStamp(bytes), timeMs, caller),
+    proposal: commandOf(reader),
+  };
 }
 
 /**

@@ -3,7 +3,7 @@ import { assert, assertNever } from "../../utils/assert.ts";
 import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
 import { HeldChunks } from "../held-chunks.ts";
 import { StateMachineError } from "../errors.ts";
-import type { QueryOrigin } from "../row-inspection.ts";
+import type { QueryOrigin, TrialCommand } from "../row-inspection.ts";
 import type {
   Command,
   CommandResult,
@@ -155,6 +155,21 @@ export class SessionStateMachine implements StateMachine {
       return refusalOf(error);
     }
     return envelope.kind === "open" ? null : (this.#inner.checkProposal?.(envelope.data) ?? null);
+  }
+
+  /** Returns the command in a proposal, or null if a session would answer without running it. */
+  newCommandIn(data: Uint8Array): TrialCommand | null {
+    const { proposal, stamp } = decodeStamped(data);
+    const envelope = decodeSessionEnvelope(proposal, stamp);
+    if (envelope.kind === "request") {
+      const { clientId, sequence } = envelope.request;
+      // A session that is missing here may have been opened by an entry that is not applied yet.
+      const session = this.#table.get(clientId);
+      if (session !== null && (session.results.has(sequence) || sequence <= session.acknowledged)) {
+        return null;
+      }
+    }
+    return envelope.kind === "open" ? null : { data: envelope.data, stamp };
   }
 
   freesSpace(data: Uint8Array): boolean {

@@ -13,6 +13,7 @@ import { sized } from "../../support/test-size.ts";
 import { RowsDriver } from "../../unit/state-machine/rows/rows-driver.ts";
 
 const T0 = 1_900_000_000_000;
+const STAMP = { timeMs: T0, caller: null, hasChecks: true, readsStoredIndexes: true };
 /**
  * With these rows, a build takes several steps, and the others lie on both sides of its position.
  */
@@ -33,7 +34,16 @@ const VERSIONS = [
   { x: { on: ["a", "b"] } },
   { x: { on: ["a", "b"] }, y: { on: ["u"], unique: true } },
   { x: { on: ["b"] }, y: { on: ["u"], unique: true } },
+  { x: { on: ["b", "a"] }, y: { on: ["u"] } },
 ] as const;
+
+/** A command that removes rows which it finds in an index. The bounds need not fit that index. */
+interface Take {
+  readonly name: "x" | "y";
+  readonly method: "first" | "entries" | "page";
+  readonly bounds: object;
+  readonly asksFirst: boolean;
+}
 
 function change({ writes, throws, catches, isPastTable }: Change, { rows }: Context): void {
   for (const [key, row] of writes) {
@@ -64,6 +74,23 @@ function moduleOf(version: number) {
     timers: [later],
     commands: {
       change,
+      take({ name, method, bounds, asksFirst }: Take, { rows }) {
+        // The first version lacks `y`, and does what the second does until that index is built.
+        const index = indexOf(name) as Index<Row, object> | undefined;
+        if (index === undefined || ((asksFirst || name === "y") && !index.isReady(rows))) {
+          return "not ready";
+        }
+        const page = method === "page" ? index.page(rows, { ...bounds, limit: 1 }) : null;
+        const found = {
+          first: () => [index.first(rows, bounds)?.key ?? "none"],
+          entries: () => [...index.entries(rows, bounds)].map(([key]) => key),
+          page: () =>
+            index.page(rows, { ...bounds, after: page?.next }).items.map(({ key }) => key),
+        }[method]();
+        plain.delete(rows, found[0] ?? "none");
+        rows.put("taken", { found, page });
+        return found;
+      },
       later: (input: Change, { timers, now, index }) =>
         timers.set(later, index, { at: now, input }),
     },
@@ -110,32 +137,62 @@ const changes = fc.record({
   catches: fc.boolean(),
   isPastTable: fc.boolean(),
 });
+const takes = fc.record({
+  name: fc.constantFrom("x", "x", "y"),
+  method: fc.constantFrom("first", "entries", "page"),
+  bounds: fc.oneof(
+    fc.record({ reverse: fc.boolean(), start: values }, { requiredKeys: [] }),
+    fc.record({ where: fc.record({ a: values, b: values, u: values }, { requiredKeys: [] }) }),
+  ),
+  asksFirst: fc.boolean(),
+});
 const events = fc.oneof(
   {
     weight: 4,
     arbitrary: fc.record({ command: fc.constantFrom("change", "change", "later"), input: changes }),
   },
+  { weight: 3, arbitrary: fc.record({ command: fc.constant("take"), input: takes }) },
   {
-    weight: 3,
-    arbitrary: fc.constantFrom("step", "step", "fire", "upgrade", "election", "snapshot"),
+    weight: 4,
+    arbitrary: fc.constantFrom(
+      "step",
+      "step",
+      "step",
+      "fire",
+      "roll",
+      "roll",
+      "election",
+      "snapshot",
+    ),
   },
 );
 
-/** Two members with the same log. One applies each entry alone, and the other in batches. */
+/**
+ * Two members with the same log. One applies each entry alone, and the other in batches. During a
+ * rolling update, one of them already runs the next module.
+ */
 class Pair {
   members = [new RowsDriver(moduleOf(1)), new RowsDriver(moduleOf(1))] as [RowsDriver, RowsDriver];
   version = 1;
+  isRolling = false;
   #unapplied: Uint8Array[] = [];
+  #results: unknown[] = [];
 
-  async append(entries: readonly Uint8Array[]): Promise<void> {
+  async append(entries: readonly Uint8Array[]): Promise<readonly unknown[]> {
+    this.members[0].stamp = STAMP;
+    const results = [];
     for (const entry of entries) {
-      await this.members[0].checkedAt(T0).applyBytes([entry]);
+      results.push(...(await this.members[0].applyBytes([entry])));
     }
     this.#unapplied.push(...entries);
+    this.#results.push(...results);
+    return results;
   }
 
   async catchUp(): Promise<void> {
-    await this.members[1].checkedAt(T0).applyBytes(this.#unapplied.splice(0));
+    this.members[1].stamp = STAMP;
+    const results = await this.members[1].applyBytes(this.#unapplied.splice(0));
+    expect(results).toEqual(this.#results.splice(0));
     const everything = { start: new Uint8Array(0), end: null, limit: Infinity };
     const [one, other] = this.members.map(({ store }) =>
       Buffer.concat(
@@ -151,14 +208,25 @@ class Pair {
   /** The other member restarts and leads, and the last leader's step is committed after all. */
   async elect(): Promise<void> {
     await this.catchUp();
-    this.members = [this.#restarted(this.members[1]), this.members[0]];
+    const { known } = this.members[1].machine.rulesVersions!;
+    this.members = [this.#restarted(this.members[1], known), this.members[0]];
     await this.append([INDEX_STEP]);
   }
 
   async replaceFollower(): Promise<void> {
-    this.#unapplied = [];
-    this.members[1] = new RowsDriver(moduleOf(this.version));
+    [this.#unapplied, this.#results] = [[], []];
+    this.members[1] = new RowsDriver(moduleOf(this.members[1].machine.rulesVersions!.known));
     await this.members[0].sendTo(this.members[1], 64 * 1024);
+  }
+
+  /** The first call restarts the follower with the next module, and the second ends the update. */
+  async roll(): Promise<void> {
+    if (this.isRolling) {
+      await this.switchTo(this.version + 1);
+    } else {
+      this.members[1] = this.#restarted(this.members[1], this.version + 1);
+    }
+    this.isRolling = !this.isRolling;
   }
 
   async switchTo(version: number): Promise<void> {
@@ -168,13 +236,13 @@ class Pair {
     await this.append([rulesVersions!.switchTo(version, { hasChecks: true })]);
   }
 
-  #restarted({ store, index }: RowsDriver): RowsDriver {
-    return Object.assign(new RowsDriver(moduleOf(this.version), store), { index });
+  #restarted({ store, index }: RowsDriver, version = this.version): RowsDriver {
+    return Object.assign(new RowsDriver(moduleOf(version), store), { index });
   }
 }
 
 describe("the indexes of a table", () => {
-  const seen = { ready: 0, failed: 0, interrupted: 0 };
+  const seen = { ready: 0, failed: 0, interrupted: 0, takenWhileRolling: 0 };
 
   async function compareWithScan({ members: [leader], version }: Pair): Promise<void> {
     const rows = (await leader.query({ query: "scan" })) as [string, Row][];
@@ -190,26 +258,26 @@ describe("the indexes of a table", () => {
       const isUnique = new Set(tuples.map(([value]) => value)).size === tuples.length;
       if (state === "failed") {
         seen.failed += 1;
-        expect([name, isUnique]).toEqual(["y", false]);
+        expect([name, isUnique, version < 4]).toEqual(["y", false, true]);
       } else if (state === "ready") {
         seen.ready += 1;
         const expected = tuples.map((tuple) => tuple.at(-1));
         const paged = (reverse: boolean) =>
           leader.query({ query: "paged", input: { name, reverse } });
         expect([await paged(false), await paged(true)]).toEqual([expected, expected.toReversed()]);
-        expect(name === "x" || isUnique).toBe(true);
+        expect(name === "x" || version === 4 || isUnique).toBe(true);
       }
     }
   }
 
-  it("equal a scan, across refusals, timers, snapshots and builds that an election interrupts", async () => {
+  it("equal a scan, across refusals, timers, snapshots, rolling updates and builds that an election interrupts", async () => {
     const bytesOf = (command: object): Uint8Array => Buffer.from(JSON.stringify(command));
     const fillers = Array.from({ length: FILLERS }, (_, at) => [
       `m${String(at).padStart(4, "0")}`,
       {},
     ]);
     await fc.assert(
-      fc.asyncProperty(fc.array(events, { minLength: 20, maxLength: 50 }), async (all) => {
+      fc.asyncProperty(fc.array(events, { minLength: 40, maxLength: 80 }), async (all) => {
         const pair = new Pair();
         const isBuilding = (): boolean =>
           pair.members[0].inspection.administration?.indexStep() !== null;
@@ -217,7 +285,10 @@ describe("the indexes of a table", () => {
         await pair.append([bytesOf({ command: "change", input: { writes: fillers } })]);
         for (const event of all) {
           if (typeof event === "object" || event === "step") {
-            await pair.append([event === "step" ? INDEX_STEP : bytesOf(event)]);
+            const [result] = await pair.append([event === "step" ? INDEX_STEP : bytesOf(event)]);
+            seen.takenWhileRolling += Number(
+              pair.isRolling && pair.version > 1 && Array.isArray(result),
+            );
           } else if (event === "fire") {
             const due = pair.members[0].inspection.dueTimers({ nowMs: T0, limit: 100 });
             await pair.append(due.map(({ firing }) => firing));
@@ -227,7 +298,7 @@ describe("the indexes of a table", () => {
           } else if (event === "snapshot") {
             await pair.replaceFollower();
           } else if (pair.version < VERSIONS.length) {
-            await pair.switchTo(pair.version + 1);
+            await pair.roll();
           }
           if (typeof event === "string") {
             await compareWithScan(pair);
@@ -241,6 +312,6 @@ describe("the indexes of a table", () => {
       }),
       { seed: 90, numRuns: sized({ short: 40, full: 1000 }) },
     );
-    expect(Math.min(seen.ready, seen.failed, seen.interrupted)).toBeGreaterThan(5);
+    expect(Math.min(...Object.values(seen))).toBeGreaterThan(5);
   });
 });

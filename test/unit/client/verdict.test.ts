@@ -1,6 +1,6 @@
 import { Metadata } from "@grpc/grpc-js";
 import { describe, expect, it } from "vitest";
-import { refusalError, rejectionError, toRaftStatus } from "../../../src/api/status.ts";
+import { refusalError, rejectionError, toRaftStatus, trialError } from "../../../src/api/status.ts";
 import { judge, NO_PROGRESS, type RequestKind } from "../../../src/client/verdict.ts";
 import { RaftError, type RaftErrorDetail } from "../../../src/core/errors.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
@@ -192,4 +192,22 @@ describe("a refusal by the state machine after an attempt with an unknown outcom
 
     expect(judge(error, { kind, before: UNCERTAIN })).toEqual({ kind: "fail", outcome });
   });
+});
+
+describe("the refusal of a trial run", () => {
+  const refusal = received(trialError({ code: "RESOURCE_EXHAUSTED", message: "it is late" }));
+
+  it.each(["command", "sessionCommand", "keyedCommand"] as const)(
+    "ends a %s, and keeps an unknown outcome",
+    (kind) => {
+      expect(judge(refusal, { kind, before: NO_PROGRESS })).toEqual({
+        kind: "fail",
+        outcome: "notDone",
+      });
+      expect(judge(refusal, { kind, before: UNCERTAIN })).toEqual({
+        kind: "fail",
+        outcome: "unknown",
+      });
+    },
+  );
 });

@@ -7,6 +7,7 @@ import {
   type ReadContext,
   type Table,
 } from "../../../src/define/index.ts";
+import { whyIndexesMayDiffer } from "../../../src/state-machine/rows/index-spec.ts";
 import { INDEX_STEP } from "../../../src/state-machine/rows/row-entry.ts";
 import { ownRange } from "../../../src/state-machine/rows/row-layout.ts";
 import { createTestCluster } from "../../../src/testing/index.ts";
@@ -283,6 +284,78 @@ describe("a change of the indexes", () => {
 
     expect(driver.machine.checkProposal?.(INDEX_STEP)).not.toBeNull();
     expect(await driver.applyBytes([INDEX_STEP])).toEqual([expect.stringMatching(/must be JSON/)]);
+  });
+});
+
+describe("an index that the next version changes under the same name", () => {
+  const changed = plain.indexed({ byTeam: { on: ["team", "email", "age"] } });
+  const moduleWith = (version: number, table: typeof users) =>
+    defineStateMachine({
+      version,
+      tables: [table],
+      commands: {
+        put: FUNCTIONS.commands.put,
+        page: (bounds: Bounds, { rows }) => [
+          table.byTeam.isReady(rows),
+          table.byTeam.page(rows, bounds),
+        ],
+      },
+      queries: {
+        page: (bounds: Bounds, { rows }) => [
+          table.byTeam.isReady(rows),
+          table.byTeam.page(rows, bounds),
+        ],
+      },
+    });
+  const FIRST = { where: { team: "t" }, limit: 1 };
+
+  /** Returns a member of version 1, and one on the same rows that already has version 2. */
+  async function members(readsStoredIndexes: boolean): Promise<readonly [RowsDriver, RowsDriver]> {
+    const old = await new RowsDriver(moduleWith(1, users)).checkedAt(T0).switchTo(1);
+    await call(old, "put", {
+      a: { team: "t", age: 2, email: "a" },
+      b: { team: "t", age: 1, email: "b" },
+    });
+    const next = new RowsDriver(moduleWith(2, changed as never));
+    await old.sendTo(next);
+    for (const driver of [old, next]) {
+      driver.stamp = { timeMs: T0, caller: null, hasChecks: true, readsStoredIndexes };
+    }
+    return [old, next];
+  }
+
+  it("is read as it is stored until the switch, including its cursors and refusals", async () => {
+    const [old, next] = await members(true);
+    const [, { next: after }] = (await call(old, "page", FIRST)) as [boolean, { next: string }];
+
+    for (const bounds of [FIRST, { ...FIRST, after }, { where: { team: "t", email: "a" } }]) {
+      expect(await call(next, "page", bounds)).toEqual(await call(old, "page", bounds));
+    }
+    expect(await call(next, "page", FIRST)).toMatchObject([true, { items: [{ key: "b" }] }]);
+    await next.switchTo(2);
+    expect(await call(next, "page", FIRST)).toMatchObject([true, { items: [{ key: "a" }] }]);
+  });
+
+  it("can be read by a query, whose isReady waits for the new fields", async () => {
+    const [, next] = await members(false);
+
+    expect(await next.query({ query: "page", input: FIRST })).toMatchObject([
+      false,
+      { items: [{ key: "b" }] },
+    ]);
+  });
+
+  it("keeps the refusal of release 0.6.0 before format version 19, and gets a warning", async () => {
+    const [, next] = await members(false);
+    const { declaredIndexes: declared, indexes } = next.inspection.administration!;
+    const warningAt = (formatVersion: number, own = declared): string | null =>
+      whyIndexesMayDiffer({ declared: own, stored: indexes(), formatVersion });
+
+    expect(await call(next, "page", FIRST)).toBe(
+      "UNIMPLEMENTED: the index users.byTeam is not in force, because the cluster has not switched to a version that lists its table",
+    );
+    expect(warningAt(18)).toMatch(/^the module changes users.byTeam under .* under a new name/);
+    expect([warningAt(19), warningAt(18, ['users.other (on "age")'])]).toEqual([null, null]);
   });
 });
 

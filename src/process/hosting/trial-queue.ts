@@ -1,0 +1,169 @@
+import type { TrialPort } from "../../api/node-access.ts";
+import { RaftError } from "../../core/errors.ts";
+import { FairQueue } from "../../fairness/fair-queue.ts";
+import type {
+  QueryWatch,
+  TrialCommand,
+  TrialRuns,
+  TrialVerdict,
+} from "../../state-machine/row-inspection.ts";
+import { trialTimeoutMs } from "../../state-machine/rows/checks.ts";
+import type { ProposalRefusal } from "../../state-machine/types.ts";
+import { type Clock, yieldToIo } from "../../utils/clock.ts";
+import { mayBeDebugged } from "../../utils/debugging.ts";
+import type { Logger } from "../../utils/logger.ts";
+
+/** How long trial runs may go on before the member attends to its sockets and its log again. */
+const ROUND_MS = 2;
+const ROUND_COMMANDS = 64;
+/**
+ * After a long round, the next one waits for this share of its time. A heartbeat and a write each
+ * take several iterations of the event loop, which must not all wait for another endless command.
+ */
+const REST = { share: 0.125, afterMs: 50 };
+/** A recursion is refused within a millisecond, so a client that repeats it could flood the log. */
+const WARN_EVERY_MS = 1000;
+
+type Refused = Extract<TrialVerdict, { readonly kind: "refused" }>;
+
+export interface TrialQueueDependencies {
+  readonly trials: TrialRuns;
+  /** Returns the command in a proposal, or null if it would not run, as in a known retry. */
+  readonly newCommandIn: (proposal: Uint8Array) => TrialCommand | null;
+  readonly refused: (verdict: Refused) => void;
+  readonly watch: QueryWatch | undefined;
+  readonly clock: Pick<Clock, "now" | "after">;
+  readonly logger: Logger;
+}
+
+interface Waiting {
+  readonly command: TrialCommand;
+  readonly deadlineMs: number;
+  readonly resolve: (refusal: ProposalRefusal | null) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** Runs trials in short rounds. The parties take turns, and each one's commands keep their order. */
+export class TrialQueue implements TrialPort {
+  readonly #timeoutMs: number;
+  readonly #dependencies: TrialQueueDependencies;
+  readonly #waiting = new FairQueue<Waiting>();
+  /** These have had their turn, but did not fit into the last round. */
+  #next: readonly Waiting[] = [];
+  /** Slow commands are taken from the queue a few at a time, so that they do not delay others. */
+  #width = 1;
+  #isRunning = false;
+  #warnedAtMs = -Infinity;
+
+  constructor(
+    { electionTimeoutMs }: { readonly electionTimeoutMs: number },
+    dependencies: TrialQueueDependencies,
+  ) {
+    const { timeoutMs } = dependencies.trials;
+    this.#timeoutMs = mayBeDebugged() ? 0 : (timeoutMs ?? trialTimeoutMs(electionTimeoutMs));
+    this.#dependencies = dependencies;
+  }
+
+  whyNotPropose(
+    proposal: Uint8Array,
+    { deadlineMs, party }: Parameters<TrialPort["whyNotPropose"]>[1],
+  ): Promise<ProposalRefusal | null> {
+    return new Promise((resolve, reject) => {
+      const command = this.#dependencies.newCommandIn(proposal);
+      if (command === null) {
+        resolve(null);
+        return;
+      }
+      this.#waiting.push(party, { command, deadlineMs, resolve, reject });
+      if (!this.#isRunning) {
+        void this.#runRounds();
+      }
+    });
+  }
+
+  async #runRounds(): Promise<void> {
+    const { clock } = this.#dependencies;
+    this.#isRunning = true;
+    while (this.#waiting.size + this.#next.length > 0) {
+      await yieldToIo();
+      const startMs = clock.now();
+      this.#runRound(startMs);
+      const tookMs = clock.now() - startMs;
+      if (tookMs > REST.afterMs) {
+        // A pause of the process must not be followed by a long rest.
+        const restMs = REST.share * Math.min(tookMs, this.#timeoutMs);
+        await new Promise<void>((resolve) => void clock.after(restMs, resolve));
+      }
+    }
+    this.#isRunning = false;
+  }
+
+  #runRound(nowMs: number): void {
+    const taken = [...this.#next];
+    while (taken.length < this.#width) {
+      const one = this.#waiting.shift();
+      if (one === undefined) {
+        break;
+      }
+      taken.push(one);
+    }
+    const ready = taken.filter(({ deadlineMs, reject }) => {
+      if (nowMs >= deadlineMs) {
+        reject(notTried("its time was over before its trial run"));
+      }
+      return nowMs < deadlineMs;
+    });
+    const { trials, watch, clock } = this.#dependencies;
+    const limits = { timeoutMs: this.#timeoutMs, roundMs: ROUND_MS, clock, watch };
+    let verdicts: readonly TrialVerdict[];
+    try {
+      verdicts =
+        ready.length === 0
+          ? []
+          : trials.runSome(
+              ready.map(({ command }) => command),
+              limits,
+            );
+    } catch (error) {
+      this.#next = [];
+      for (const { reject } of ready) {
+        reject(error);
+      }
+      return;
+    }
+    for (const [at, waiting] of ready.entries()) {
+      this.#settle(waiting, verdicts[at]);
+    }
+    this.#next = ready.slice(verdicts.length);
+    const isSlow = this.#next.length > 0 || verdicts.at(-1)?.kind === "refused";
+    this.#width = Math.min(ROUND_COMMANDS, isSlow ? Math.max(1, verdicts.length) : 2 * this.#width);
+  }
+
+  #settle({ resolve, reject }: Waiting, verdict: TrialVerdict | undefined): void {
+    if (verdict?.kind === "passed") {
+      resolve(null);
+    } else if (verdict?.kind === "starved") {
+      reject(notTried("this member got too little processor time for its trial run"));
+    } else if (verdict?.kind === "refused") {
+      this.#report(verdict);
+      resolve({ code: "RESOURCE_EXHAUSTED", message: verdict.message });
+    }
+  }
+
+  #report(verdict: Refused): void {
+    const { refused, clock, logger } = this.#dependencies;
+    refused(verdict);
+    if (clock.now() - this.#warnedAtMs >= WARN_EVERY_MS) {
+      this.#warnedAtMs = clock.now();
+      logger.warn("a command was refused after its trial run", { reason: verdict.message });
+    }
+  }
+}
+
+/** Clients retry after this error, at another member. */
+function notTried(reason: string): RaftError {
+  return new RaftError(`the command was not proposed, because ${reason}`, {
+    code: "PROPOSAL_DROPPED",
+    reason: "expired",
+  });
+}

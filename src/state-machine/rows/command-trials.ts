@@ -1,0 +1,222 @@
+import { inspect } from "node:util";
+import type { KeyValueView } from "../../model/key-value.ts";
+import { valueAt } from "../../utils/json.ts";
+import type {
+  CallNames,
+  QueryLimits,
+  TrialCommand,
+  TrialRuns,
+  TrialVerdict,
+} from "../row-inspection.ts";
+import { callName } from "./call-name.ts";
+import { missingParts } from "./command-context.ts";
+import { seededRandom, withEntryGlobals } from "./entry-globals.ts";
+import type { Catalog } from "./index-catalog.ts";
+import { INTERRUPTED_AFTER, runInterruptibly, threadCpuMs } from "./interruptible.ts";
+import { withLastingGlobals } from "./lasting-globals.ts";
+import type { Ledger } from "./ledger.ts";
+import { NO_LOG } from "./no-log.ts";
+import { RowBatch, type RowBatchDependencies } from "./row-batch.ts";
+import { decodeRowEntry } from "./row-entry.ts";
+import { withoutStrayPromises } from "./stray-promises.ts";
+import type { StampedRowRules } from "./types.ts";
+import { ValueEncoder } from "./value-encoder.ts";
+
+/** The member's watchdog ends a process whose main thread is busy for 45 s. */
+const TIMEOUT_MS = { min: 10, max: 30_000 };
+/**
+ * A late command is refused once its attempts have had the processor for this share of the limit.
+ * Until then it is tried again, because the process may have been paused or throttled.
+ */
+const CPU_SHARE = 0.8;
+const ATTEMPTS_MAX = 10;
+/**
+ * A trial run begins below these arguments, which take about 40 % of the stack. A member that has
+ * not optimized the command's code yet needs more stack for the same recursion.
+ */
+const STACK_FILLER: readonly number[] = Array.from({ length: 48 * 1024 }, () => 0);
+const PASSED: TrialVerdict = { kind: "passed" };
+
+type Resource = Extract<TrialVerdict, { readonly kind: "refused" }>["resource"];
+
+interface TrialDependencies extends Pick<RowBatchDependencies, "rules" | "known"> {
+  readonly names: CallNames | null;
+  /** Returns the applied state, whose view the caller closes. */
+  readonly state: () => {
+    readonly view: KeyValueView & { readonly appliedIndex: number };
+    readonly ledger: Ledger | null;
+    readonly catalog: Catalog;
+  };
+}
+
+/** @throws RangeError if the option of a module is invalid. */
+export function checkTrialOption(option: unknown): void {
+  const timeoutMs = valueAt(option, "timeoutMs");
+  const { min, max } = TIMEOUT_MS;
+  const isLimit = typeof timeoutMs === "number" && timeoutMs >= min && timeoutMs <= max;
+  if (option !== undefined && typeof option !== "boolean" && !isLimit) {
+    throw new RangeError(
+      `trialRuns must be true, false or { timeoutMs } with a number from ${min} to ${max}, found ${inspect(option)}`,
+    );
+  }
+}
+
+/**
+ * Applies each command to a draft of its own, which is thrown away. Several commands share one time
+ * limit, because each limit has a cost. An interruption skips `finally` blocks, so everything that
+ * a command replaces or opens is put back outside the interrupted code.
+ */
+export class CommandTrials implements TrialRuns {
+  readonly timeoutMs: number | null;
+  readonly #dependencies: TrialDependencies;
+  /** What the real run of a command would log or count goes nowhere. */
+  readonly #silent: RowBatchDependencies;
+  readonly #attempts = new WeakMap<
+    TrialCommand,
+    { readonly count: number; readonly cpuMs: number }
+  >();
+  #endMs = Infinity;
+  #isLate = false;
+
+  constructor(dependencies: TrialDependencies) {
+    const { rules, known, names } = dependencies;
+    const logger = NO_LOG;
+    this.timeoutMs = timeoutOf(rules);
+    this.#dependencies = dependencies;
+    this.#silent = {
+      rules,
+      known,
+      values: new ValueEncoder({ logger }),
+      missing: missingParts({ isRefused: rules.needsStamps === true }, { logger }),
+      reports: { names, logger, watch: null },
+      expectIndexes: () => undefined,
+      reading: () => this.#checkTime(),
+      logger,
+    };
+  }
+
+  runSome(commands: readonly TrialCommand[], limits: QueryLimits): readonly TrialVerdict[] {
+    const { timeoutMs, roundMs, clock, watch } = limits;
+    const { view, ...state } = this.#dependencies.state();
+    const shared = { get: view.get.bind(view), scan: view.scan.bind(view), close: () => undefined };
+    const index = view.appliedIndex + 1;
+    const drafts: RowBatch[] = [];
+    const outcomes: (Resource | null)[] = [];
+    const [roundEndMs, startCpuMs] = [clock.now() + roundMs, threadCpuMs()];
+    const interruptMs = timeoutMs === 0 ? 0 : INTERRUPTED_AFTER * timeoutMs + roundMs;
+    const interruptAtMs = performance.now() + (interruptMs || Infinity);
+    const runAll = (): void => {
+      for (const { data, stamp } of commands) {
+        const draft = new RowBatch({ ...state, view: shared }, this.#silent);
+        drafts.push(draft);
+        watch?.next("the trial run of a command", interruptAtMs - performance.now());
+        // The other entries are the machine's own, and do not come with a client's input.
+        const lacked =
+          data[0] === 0
+            ? null
+            : this.#run(() => draft.apply({ index, term: 0, data, stamp }), timeoutMs);
+        watch?.settle?.();
+        outcomes.push(lacked);
+        if (lacked !== null || clock.now() >= roundEndMs) {
+          return;
+        }
+      }
+    };
+    let hasFilledHeap = false;
+    try {
+      watch?.begin();
+      restoringGlobals(index, () =>
+        runInterruptibly(() => Reflect.apply(runAll, undefined, STACK_FILLER), interruptMs),
+      );
+    } finally {
+      hasFilledHeap = watch?.end() ?? false;
+      for (const draft of drafts) {
+        draft[Symbol.dispose]();
+      }
+      view.close();
+    }
+    if (outcomes.length < drafts.length) {
+      outcomes.push(hasFilledHeap ? "memory" : "time");
+    }
+    return commands.slice(0, outcomes.length).flatMap((command, at) => {
+      const lacked = outcomes[at] ?? null;
+      if (lacked === null) {
+        return [PASSED];
+      }
+      const { count = 0, cpuMs: earlierMs = 0 } = this.#attempts.get(command) ?? {};
+      const cpuMs = earlierMs + threadCpuMs() - startCpuMs;
+      if (lacked !== "time" || cpuMs >= CPU_SHARE * timeoutMs) {
+        return [this.#refusal(command, { resource: lacked, timeoutMs })];
+      }
+      this.#attempts.set(command, { count: count + 1, cpuMs });
+      return count + 1 < ATTEMPTS_MAX ? [] : [{ kind: "starved" }];
+    });
+  }
+
+  /** Returns what the command has run out of, if anything. */
+  #run(apply: () => unknown, timeoutMs: number): Resource | null {
+    this.#endMs = timeoutMs === 0 ? Infinity : performance.now() + timeoutMs;
+    this.#isLate = false;
+    let lacked: Resource | null = null;
+    try {
+      apply();
+    } catch (error) {
+      // Any other error comes from the store, which has reported it, or from rows that are newer
+      // than the ledger in memory. Neither says anything about the command.
+      if (error instanceof RangeError) {
+        lacked = error.message.includes("call stack") ? "stack" : "memory";
+      }
+    }
+    return this.#isLate ? "time" : lacked;
+  }
+
+  /** Ending a command here is cleaner than interrupting it, which may happen inside the store. */
+  #checkTime(): void {
+    if (performance.now() > this.#endMs) {
+      this.#isLate = true;
+      throw new Error("the time for this trial run is over");
+    }
+  }
+
+  #refusal(
+    { data }: TrialCommand,
+    { resource, timeoutMs }: { readonly resource: Resource; readonly timeoutMs: number },
+  ): TrialVerdict {
+    const entry = decodeRowEntry(data, "refuse");
+    const command = entry.kind === "command" ? entry.command : null;
+    const given = valueAt(command, "command");
+    const isKnown = typeof given === "string" && this.#dependencies.names?.command.has(given);
+    const [what, advice] = {
+      time: [
+        `took longer than ${timeoutMs} ms`,
+        "look for an endless loop, divide the work among several commands, or raise trialRuns.timeoutMs",
+      ],
+      stack: ["ran out of stack", "look for an endless or very deep recursion"],
+      memory: [
+        "nearly filled this member's memory",
+        "look for a loop that keeps allocating, or give the members more memory",
+      ],
+    }[resource];
+    const message = `${callName("command", command)} ${what} in its trial run, and was not proposed: ${advice}`;
+    return { kind: "refused", resource, name: isKnown === true ? given : "", message };
+  }
+}
+
+function timeoutOf({ trialRuns }: StampedRowRules): number | null {
+  return typeof trialRuns === "object" ? trialRuns.timeoutMs : null;
+}
+
+/** Each wrapper of a command puts back what it has found, so an outer one undoes the inner ones. */
+function restoringGlobals(index: number, call: () => unknown): void {
+  const { RangeError: real } = globalThis;
+  const now = Date.now();
+  const values = { now, random: seededRandom(index, now) };
+  try {
+    withoutStrayPromises(
+      () => withLastingGlobals(values, () => withEntryGlobals(values, call)),
+      NO_LOG,
+    );
+  } finally {
+    globalThis.RangeError = real;
+  }
+}
