@@ -294,7 +294,7 @@ describe("an index that the next version changes under the same name", () => {
       version,
       tables: [table],
       commands: {
-        put: FUNCTIONS.commands.put,
+        put: (all: Record<string, User>, context) => FUNCTIONS.commands.put(all, context),
         page: (bounds: Bounds, { rows }) => [
           table.byTeam.isReady(rows),
           table.byTeam.page(rows, bounds),
@@ -347,9 +347,9 @@ describe("an index that the next version changes under the same name", () => {
 
   it("keeps the refusal of release 0.6.0 before format version 19, and gets a warning", async () => {
     const [, next] = await members(false);
-    const { declaredIndexes: declared, indexes } = next.inspection.administration!;
+    const declared = next.inspection.administration!.declaredIndexes;
     const warningAt = (formatVersion: number, own = declared): string | null =>
-      whyIndexesMayDiffer({ declared: own, stored: indexes(), formatVersion });
+      whyIndexesMayDiffer({ declared: own, stored: reports(next) ?? [], formatVersion });
 
     expect(await call(next, "page", FIRST)).toBe(
       "UNIMPLEMENTED: the index users.byTeam is not in force, because the cluster has not switched to a version that lists its table",

@@ -4,6 +4,7 @@ import type { NodeMachine } from "../../../operator/admin/node-machine.ts";
 import type { StartedModule } from "../../../operator/local-host/local-store.ts";
 import { hashIfReadable, isRollingOutModule } from "../../../operator/local-host/module-rollout.ts";
 import { isRunning } from "../../../operator/local-host/process-identity.ts";
+import { whyIndexesMayDiffer } from "../../../state-machine/rows/index-spec.ts";
 import { MIB } from "../../../utils/byte-units.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import {
@@ -67,14 +68,12 @@ export async function planModuleChange(
   if (!differs && path === before && rollout?.hash === module.hash) {
     return null;
   }
-  const removed = await checkModule(context, cluster, path);
+  const { removed, warning } = await checkModule(context, cluster, path);
   const what = path === before ? "the module has changed, so " : "";
   const isRestarting = differs || (cluster.runBy !== null && running.length < pods.length);
   const loss = removed.length === 0 ? "" : `, whose version removes ${removed.join(", ")}`;
-  return {
-    module,
-    note: isRestarting ? `${what}the members restart one after another with ${path}${loss}` : null,
-  };
+  const note = `${what}the members restart one after another with ${path}${loss}`;
+  return { module, note: isRestarting ? `${note}${warning ? `\nwarning: ${warning}` : ""}` : null };
 }
 
 /** Returns true once all members run the last module, and use its rules and built indexes. */
@@ -100,16 +99,18 @@ export async function isModuleInForce(
 export async function machinesOf(
   cluster: LocalCluster,
   signal: AbortSignal,
-): Promise<readonly NodeMachine[]> {
+): Promise<readonly (NodeMachine & { readonly formatVersion: number })[]> {
   const endpoints = isUp(cluster) ? await adminEndpoints(cluster) : [];
   const answers = await askNodes(endpoints, { deadlineMs: ANSWER_MS_MAX, signal });
   return answers.flatMap(({ status }) =>
-    status?.state === "Assigned" ? (status.machine ?? []) : [],
+    status?.state === "Assigned" && status.machine
+      ? { ...status.machine, formatVersion: status.formatVersion ?? 0 }
+      : [],
   );
 }
 
 /**
- * Returns the indexes that the module no longer has.
+ * Returns the indexes that the module no longer has, and a warning if it changes one unsafely.
  *
  * @throws CliError if the module cannot be loaded, or does not fit the rules in force.
  */
@@ -117,7 +118,7 @@ async function checkModule(
   context: CommandContext,
   cluster: LocalCluster,
   path: string,
-): Promise<readonly string[]> {
+): Promise<{ readonly removed: readonly string[]; readonly warning: string | null }> {
   const machines = await machinesOf(cluster, context.signal);
   const inForce = Math.max(0, ...machines.map(({ rulesVersion }) => rulesVersion ?? 0));
   const current = machines.find(({ rulesVersion, timers }) => rulesVersion === inForce && timers);
@@ -143,7 +144,12 @@ async function checkModule(
       : "";
     throw new CliError(`${problem}\nnothing was changed${risk}`, EXIT_CODE.configuration);
   }
-  return stored.filter((index) => trial.kind === "loaded" && !trial.indexes.includes(index));
+  const declared = trial.kind === "loaded" ? trial.indexes : stored;
+  const { indexes = [], formatVersion = 0 } = current ?? {};
+  return {
+    removed: stored.filter((index) => !declared.includes(index)),
+    warning: whyIndexesMayDiffer({ declared, stored: indexes, formatVersion }),
+  };
 }
 
 type Trial =

@@ -34,7 +34,9 @@ const definition = defineStateMachine({
       timers.set(bell, key, { at: now });
       log("written");
       // A trial run that saw the write of an earlier one would never end.
-      while (before === "hang");
+      if (before === "hang") {
+        for (;;);
+      }
       return key;
     },
     spin(_input: void, { rows }) {
