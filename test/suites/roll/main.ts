@@ -7,8 +7,12 @@
  */
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { FORMAT_VERSION_STAMPS } from "../../../src/model/format-versions.ts";
+import {
+  FORMAT_VERSION_CHECKS,
+  FORMAT_VERSION_STAMPS,
+} from "../../../src/model/format-versions.ts";
 import { Random } from "../../support/random.ts";
+import { changeIndexAfterUpgrade } from "./changed-index.ts";
 import { restoreOldBackups } from "./old-backups.ts";
 import { keepPastRevisions } from "./past-revisions.ts";
 import { RELEASES, type Release, releasedBuild, testedReleases } from "./released-build.ts";
@@ -77,6 +81,9 @@ async function rollFrom(
     report(`both versions apply the same ${entries} entries of a definition alike`);
   }
   const released = `${releasedFolder}/${PROGRAM}`;
+  if (release.formatVersionMax === FORMAT_VERSION_CHECKS) {
+    await changeIndexAfterUpgrade({ released, present: PRESENT }, report);
+  }
   await keepPastRevisions({ released, present: PRESENT }, report);
   await restoreOldBackups({ release, programs: { released, present: PRESENT } }, report);
   const random = new Random(seed);
