@@ -1,10 +1,13 @@
 import { Buffer } from "node:buffer";
 import { type IndexValue, isIndexValue } from "../rows/index-spec.ts";
+import { countValues } from "../rows/json-scan.ts";
 import { decodeJson } from "../rows/json.ts";
 import { ruleError } from "../rows/row-refusal.ts";
 
 const LIMIT_DEFAULT = 100;
 const LIMIT_MAX = 10_000;
+/** Besides the indexed values, a cursor's JSON has the array itself, a name and a key. */
+const CURSOR_OWN_VALUES = 3;
 
 export interface Item<Value> {
   key: string;
@@ -91,11 +94,21 @@ function positionOf(
   if (cursor === undefined || cursor === null || cursor === "") {
     return null;
   }
-  const parts = typeof cursor === "string" && decodeJson(Buffer.from(cursor, "base64url"))?.value;
+  const parts = typeof cursor === "string" && decodeCursor(cursor, valueCount);
   const [owner, key, ...values]: readonly unknown[] = Array.isArray(parts) ? parts : [];
   const isValid = owner === name && typeof key === "string" && values.length === valueCount;
   if (!isValid || !values.every(isIndexValue)) {
     throw ruleError("INVALID_ARGUMENT", `after must be the next of an earlier page of ${name}`);
   }
   return { key, values };
+}
+
+/**
+ * A cursor with more values than a valid one is not parsed, because nested values can take 50 times
+ * the memory of their text. Its length has no limit: older releases accept long keys and whitespace,
+ * and a command must have the same result on every member.
+ */
+function decodeCursor(cursor: string, valueCount: number): unknown {
+  const json = Buffer.from(cursor, "base64url");
+  return countValues(json) > CURSOR_OWN_VALUES + valueCount ? undefined : decodeJson(json)?.value;
 }

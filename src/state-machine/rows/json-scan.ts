@@ -44,6 +44,11 @@ export function objectionToSize(json: Uint8Array): Objection | null {
   return json.length < INPUT_VALUES_MAX ? null : objectionToCount(scan(json).values);
 }
 
+/** Counts an array or an object as one value, besides those in it. The JSON may be invalid. */
+export function countValues(json: Uint8Array): number {
+  return scan(json).values;
+}
+
 function objectionToCount(values: number): Objection | null {
   if (values <= INPUT_VALUES_MAX) {
     return null;
