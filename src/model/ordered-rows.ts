@@ -26,9 +26,14 @@ function isKeyBelow(rows: Chunk, position: number, key: Uint8Array): boolean {
   return row !== undefined && Buffer.compare(row.key, key) < 0;
 }
 
+function countBelow(rows: Chunk, key: Uint8Array): number {
+  return partition(rows.length, (position) => isKeyBelow(rows, position, key));
+}
+
 export interface RowsEditor {
   readonly rows: OrderedRows;
   put(row: KeyValue): void;
+  delete(key: Uint8Array): void;
 }
 
 /**
@@ -49,12 +54,14 @@ export class OrderedRows {
   }
 
   get(key: Uint8Array): Uint8Array | null {
-    const chunk = this.#chunks[this.#chunkOf(key)];
-    if (chunk === undefined) {
-      return null;
-    }
-    const row = chunk[partition(chunk.length, (at) => isKeyBelow(chunk, at, key))];
+    const row = this.firstFrom(key);
     return row !== undefined && Buffer.compare(row.key, key) === 0 ? row.value : null;
+  }
+
+  /** Returns the row with this key, or else the one with the next higher key. */
+  firstFrom(key: Uint8Array): KeyValue | undefined {
+    const chunk = this.#chunks[this.#chunkOf(key)];
+    return chunk?.[countBelow(chunk, key)];
   }
 
   /**
@@ -76,12 +83,16 @@ export class OrderedRows {
   }
 
   /**
-   * Returns a copy that `put` changes in place, which for many single writes takes far less time
-   * and memory than `written`. A row that is put must not be changed afterwards.
+   * Returns a copy that is changed in place, which for many single writes takes far less time and
+   * memory than `written`. A row that is put must not be changed afterwards.
    */
   edit(): RowsEditor {
     const chunks = [...this.#chunks];
-    return { rows: new OrderedRows(chunks), put: (row) => replace(chunks, row.key, row) };
+    return {
+      rows: new OrderedRows(chunks),
+      put: (row) => replace(chunks, row.key, row),
+      delete: (key) => replace(chunks, key, null),
+    };
   }
 
   scan({ start, end, reverse = false, limit, bytesMax }: ScanRange): readonly KeyValue[] {
@@ -110,8 +121,10 @@ export class OrderedRows {
 
   *#ascending(start: Uint8Array): Generator<KeyValue> {
     for (let number = this.#chunkOf(start); number < this.#chunks.length; number += 1) {
-      for (const row of this.#chunks[number] ?? []) {
-        if (Buffer.compare(row.key, start) >= 0) {
+      const chunk = this.#chunks[number] ?? [];
+      for (let at = countBelow(chunk, start); at < chunk.length; at += 1) {
+        const row = chunk[at];
+        if (row !== undefined) {
           yield row;
         }
       }
@@ -126,9 +139,9 @@ export class OrderedRows {
       number -= 1
     ) {
       const chunk = this.#chunks[number] ?? [];
-      for (let at = chunk.length - 1; at >= 0; at -= 1) {
+      for (let at = (end === null ? chunk.length : countBelow(chunk, end)) - 1; at >= 0; at -= 1) {
         const row = chunk[at];
-        if (row !== undefined && (end === null || Buffer.compare(row.key, end) < 0)) {
+        if (row !== undefined) {
           yield row;
         }
       }
@@ -150,7 +163,7 @@ function findChunk(chunks: readonly Chunk[], key: Uint8Array): number {
 function replace(chunks: Chunk[], key: Uint8Array, row: KeyValue | null): void {
   const number = Math.min(findChunk(chunks, key), Math.max(chunks.length - 1, 0));
   const rows = [...(chunks[number] ?? [])];
-  const at = partition(rows.length, (position) => isKeyBelow(rows, position, key));
+  const at = countBelow(rows, key);
   const old = rows[at];
   const found = old !== undefined && Buffer.compare(old.key, key) === 0;
   rows.splice(at, found ? 1 : 0, ...(row === null ? [] : [row]));
