@@ -3,6 +3,7 @@ import type { KeyValue, KeyValueView, ScanRange } from "../../model/key-value.ts
 import { OrderedRows, type RowsEditor } from "../../model/ordered-rows.ts";
 import type { StateBatch } from "../types.ts";
 import { type CallChecks, checkKey } from "./checks.ts";
+import { EmptySpans } from "./empty-spans.ts";
 import { weightOf } from "./json-scan.ts";
 import { decodeStored } from "./json.ts";
 import { LateUseError } from "./late-use.ts";
@@ -27,6 +28,11 @@ const PAGE_BYTES_MAX: number = 1024 * 1024;
  * limits of a command and of a batch.
  */
 const WRITE_OVERHEAD_BYTES = 64;
+/**
+ * A scan remembers an empty span once it has taken this many steps over deletions and known spans
+ * to reach a row. A single step costs less than remembering it.
+ */
+const SPAN_STEPS_MIN = 2;
 
 interface DraftDependencies {
   readonly view: Pick<KeyValueView, "get" | "scan" | "close">;
@@ -60,6 +66,7 @@ export class DraftRows implements ReadableRows, RawRows {
   #changes = OrderedRows.EMPTY;
   /** This changes `#changes` in place, from the current command's first write on. */
   #editor: RowsEditor | null = null;
+  readonly #emptySpans = new EmptySpans({ changes: () => this.#changes });
   #bytes = 0;
   /**
    * The unwritten changes as they were before the current command, so that the command can be
@@ -205,10 +212,17 @@ export class DraftRows implements ReadableRows, RawRows {
   }
 
   undoCommand(): void {
+    const undone = this.#commandWrites;
     this.#commandWrites = [];
     this.#editor = null;
     this.#changes = this.#before.changes;
     this.#bytes = this.#before.bytes;
+    // The rest of each span stays known, so a series of refused commands need not find it again.
+    for (const { key, value } of undone) {
+      if (value.length === 0) {
+        this.#emptySpans.split(key);
+      }
+    }
   }
 
   /** Adds all changes to `batch`, and returns them. A deleted row has an empty value. */
@@ -227,6 +241,7 @@ export class DraftRows implements ReadableRows, RawRows {
   close(): void {
     this.#isOpen = false;
     this.#lastRead = null;
+    this.#emptySpans.clear();
     this.#view.close();
   }
 
@@ -235,6 +250,9 @@ export class DraftRows implements ReadableRows, RawRows {
     this.#bytes += key.length + value.length + WRITE_OVERHEAD_BYTES;
     if (this.commandBytes > this.limit.bytes) {
       this.refuseWrites();
+    }
+    if (value.length > 0) {
+      this.#emptySpans.split(key);
     }
     const write = { key, value };
     this.#editor ??= this.#changes.edit();
@@ -250,23 +268,30 @@ export class DraftRows implements ReadableRows, RawRows {
     range: RawRange,
     { stored, reverse }: { readonly stored: StoredPages; readonly reverse: boolean },
   ): KeyValue | undefined {
-    let rest = range;
-    while (Buffer.compare(rest.start, rest.end) < 0) {
+    let row: KeyValue | undefined;
+    let steps = 0;
+    for (let rest = range; Buffer.compare(rest.start, rest.end) < 0; steps += 1) {
+      const afterSpan = this.#emptySpans.skip(rest, reverse);
+      if (afterSpan !== null) {
+        rest = afterSpan;
+        continue;
+      }
       const [changed] = this.#changes.scan({ ...rest, reverse, limit: 1 });
       const kept = stored.next(rest);
-      if (changed === undefined) {
-        return kept;
-      }
-      const order = kept === undefined ? -1 : Buffer.compare(changed.key, kept.key);
-      if (kept !== undefined && (reverse ? order < 0 : order > 0)) {
-        return kept;
+      if (changed === undefined || (kept !== undefined && comesBefore(kept, changed, reverse))) {
+        row = kept;
+        break;
       }
       if (changed.value.length > 0) {
-        return changed;
+        row = changed;
+        break;
       }
       rest = pastOf(rest, { key: changed.key, reverse });
     }
-    return undefined;
+    if (steps >= SPAN_STEPS_MIN) {
+      this.#emptySpans.add(row === undefined ? range : aheadOf(range, { key: row.key, reverse }));
+    }
+    return row;
   }
 
   #read<T>(read: () => T): T {
@@ -297,6 +322,8 @@ class StoredPages {
   #at = 0;
   #limit = PAGE_ROWS_MIN;
   #isAtEnd = false;
+  /** This is false if the iteration has jumped over the end of the page. */
+  #wasPageUsedUp = false;
 
   constructor(reverse: boolean, scan: KeyValueView["scan"]) {
     this.#reverse = reverse;
@@ -316,6 +343,7 @@ class StoredPages {
         }
         this.#load(range);
       } else if (isInside(row.key, range)) {
+        this.#wasPageUsedUp = this.#at === this.#page.length - 1;
         return row;
       } else {
         this.#at += 1;
@@ -324,6 +352,9 @@ class StoredPages {
   }
 
   #load(range: RawRange): void {
+    // After a jump, most rows of a large page might lie in the next span of deletions.
+    this.#limit = this.#wasPageUsedUp ? Math.min(PAGE_ROWS_MAX, 4 * this.#limit) : PAGE_ROWS_MIN;
+    this.#wasPageUsedUp = false;
     this.#page = this.#scan({
       ...range,
       reverse: this.#reverse,
@@ -332,12 +363,24 @@ class StoredPages {
     });
     this.#at = 0;
     this.#isAtEnd = this.#page.length === 0;
-    this.#limit = Math.min(PAGE_ROWS_MAX, 4 * this.#limit);
   }
 }
 
 function isInside(key: Uint8Array, { start, end }: RawRange): boolean {
   return Buffer.compare(key, start) >= 0 && Buffer.compare(key, end) < 0;
+}
+
+function comesBefore(one: KeyValue, other: KeyValue, reverse: boolean): boolean {
+  const order = Buffer.compare(one.key, other.key);
+  return reverse ? order > 0 : order < 0;
+}
+
+/** Returns the part of `range` that an iteration visits before it reaches the row `key`. */
+function aheadOf(
+  range: RawRange,
+  { key, reverse }: { readonly key: Uint8Array; readonly reverse: boolean },
+): RawRange {
+  return pastOf(range, { key, reverse: !reverse });
 }
 
 /** Returns the part of `range` that an iteration has yet to visit after the row `key`. */
