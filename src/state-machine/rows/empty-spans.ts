@@ -1,4 +1,4 @@
-import { OrderedRows } from "../../model/ordered-rows.ts";
+import { OrderedRows, type RowsEditor } from "../../model/ordered-rows.ts";
 import { compareBytes } from "../bytes.ts";
 import type { RawRange } from "./draft-rows.ts";
 import { keyAfter } from "./row-layout.ts";
@@ -17,8 +17,11 @@ const BOUND_BYTES_MAX = 256;
  * each contains a deletion that is not stored yet. So the limits on writes also bound their memory.
  */
 export class EmptySpans {
-  /** Each span is a row, with its end as the key and its start as the value. */
-  #spans = OrderedRows.EMPTY.edit();
+  /**
+   * Each span is a row, with its end as the key and its start as the value. This is null until the
+   * first span, because most drafts never have one.
+   */
+  #spans: RowsEditor | null = null;
   readonly #changes: () => OrderedRows;
 
   /** `changes` returns the draft's present changes, which inside a span are all deletions. */
@@ -40,7 +43,7 @@ export class EmptySpans {
   add(range: RawRange): void {
     let { start, end } = range;
     for (let span; (span = this.#firstTouching(start, end)) !== null; ) {
-      this.#spans.delete(span.end);
+      this.#spans?.delete(span.end);
       start = compareBytes(span.start, start) < 0 ? span.start : start;
       end = compareBytes(span.end, end) > 0 ? span.end : end;
     }
@@ -54,18 +57,18 @@ export class EmptySpans {
   split(key: Uint8Array): void {
     const span = this.#firstTouching(key, key);
     if (span !== null && compareBytes(key, span.end) < 0) {
-      this.#spans.delete(span.end);
+      this.#spans?.delete(span.end);
       this.#keep({ start: span.start, end: key });
       this.#keep({ start: keyAfter(key), end: span.end });
     }
   }
 
   clear(): void {
-    this.#spans = OrderedRows.EMPTY.edit();
+    this.#spans = null;
   }
 
   #firstTouching(start: Uint8Array, end: Uint8Array): RawRange | null {
-    const span = this.#spans.rows.firstFrom(start);
+    const span = this.#spans?.rows.firstFrom(start);
     return span === undefined || compareBytes(span.value, end) > 0
       ? null
       : { start: span.value, end: span.key };
@@ -79,6 +82,7 @@ export class EmptySpans {
     }
     const [last] =
       end.length > BOUND_BYTES_MAX ? changes.scan({ start, end, reverse: true, limit: 1 }) : [];
+    this.#spans ??= OrderedRows.EMPTY.edit();
     this.#spans.put({
       key: last === undefined ? end : keyAfter(last.key),
       value: start.length > BOUND_BYTES_MAX ? first.key : start,
