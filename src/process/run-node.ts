@@ -122,7 +122,8 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
   // The memory limit is divided up first, because that may restart the process with a smaller heap.
   // The rest of the program is loaded only afterwards.
   const memory = readMemoryPlan(options, logger);
-  limitGarbage(memory, { clock });
+  let lastIndex = (): number => 0;
+  limitGarbage(memory, { clock, lastIndex: () => lastIndex() });
   const { NodeProcess } = await import("./node-process.ts");
   const { kindOf } = await import("./machines/choose-kind.ts");
   const kind = kindOf(options.stateMachine);
@@ -139,6 +140,7 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
     },
   );
   crashPoint("after-open");
+  lastIndex = () => storage.lastIndex();
   const identity = storage.identity();
   logger.info("opened", { version, dataDir: options.dataDir, identity, memory });
   if (NATIVE_CHECKSUMS.kind === "missing") {

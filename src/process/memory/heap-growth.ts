@@ -54,7 +54,10 @@ export function startWithSmallHeap(): void {
  */
 export function limitGarbage(
   { limitBytes }: { readonly limitBytes: number },
-  { clock }: { readonly clock: Pick<Clock, "every" | "now"> },
+  {
+    clock,
+    lastIndex,
+  }: { readonly clock: Pick<Clock, "every" | "now">; readonly lastIndex: () => number },
 ): void {
   // Without the V8 flag that is set below, V8 also runs a full garbage collection after each 64 MiB
   // of new Buffers, which is every 600 puts of 16 kB. With the flag, Buffers count towards the
@@ -67,7 +70,7 @@ export function limitGarbage(
     setFlagsFromString("--external-memory-accounted-in-global-limit");
   }
   const load = new CollectorLoad();
-  let period = { startMs: clock.now(), collectingMs: 0 };
+  let period = { startMs: clock.now(), collectingMs: 0, startIndex: lastIndex() };
   new PerformanceObserver((list) => {
     for (const { duration } of list.getEntries()) {
       period.collectingMs += duration;
@@ -75,8 +78,9 @@ export function limitGarbage(
   }).observe({ type: "gc" });
   let flags = SMALL_HEAP;
   clock.every(ADJUST_EVERY_MS, () => {
-    load.endPeriod(period.collectingMs / (clock.now() - period.startMs));
-    period = { startMs: clock.now(), collectingMs: 0 };
+    const [tookMs, index] = [clock.now() - period.startMs, lastIndex()];
+    load.endPeriod(period.collectingMs / tookMs, (1000 * (index - period.startIndex)) / tookMs);
+    period = { startMs: clock.now(), collectingMs: 0, startIndex: index };
     const next = load.needsRoom ? roomyHeap(limitBytes) : SMALL_HEAP;
     if (next !== flags) {
       flags = next;

@@ -18,3 +18,15 @@ it.each([
 
   expect(load.needsRoom).toBe(needsRoom);
 });
+
+it.each([
+  [300, false],
+  [3000, true],
+])("with cheap collections and %d entries a second decides on room: %s", (rate, needsRoom) => {
+  const load = new CollectorLoad();
+
+  load.endPeriod(0.02, rate);
+  load.endPeriod(0.02, rate);
+
+  expect(load.needsRoom).toBe(needsRoom);
+});
