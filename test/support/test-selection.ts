@@ -119,6 +119,7 @@ export const SLOW: readonly string[] = [
   "test/unit/state-machine/kv/listed-rows.test.ts",
   "test/unit/state-machine/kv/recent-records.test.ts",
   "test/unit/state-machine/kv/snapshot-work.test.ts",
+  "test/unit/state-machine/rows/draft-work.test.ts",
 ];
 
 /**
