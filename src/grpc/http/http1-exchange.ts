@@ -22,7 +22,9 @@ export class Http1Exchange implements HttpExchange {
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
   readonly #bodyChanged = new WakeUp();
+  readonly #closedCallbacks = new Set<() => void>();
   #bodyFault: RpcError | null = null;
+  #isClosed = false;
 
   constructor(
     options: Http1ExchangeOptions,
@@ -43,8 +45,8 @@ export class Http1Exchange implements HttpExchange {
   }
 
   header(name: string): string | null {
-    const value = this.#request.headers[name];
-    return (typeof value === "object" ? value[0] : value) ?? null;
+    // In `headers`, Node.js joins the values of a repeated header with commas.
+    return this.#request.headersDistinct[name]?.[0] ?? null;
   }
 
   async *readBody(): AsyncIterable<Uint8Array> {
@@ -52,11 +54,14 @@ export class Http1Exchange implements HttpExchange {
       this.#response.writeContinue();
     }
     const request = this.#request;
+    const { socket } = request;
     const ring = (): void => this.#bodyChanged.ring();
     const events = ["readable", "end", "close", "error"] as const;
     for (const event of events) {
       request.on(event, ring);
     }
+    // Once a request is answered, Node.js no longer tells it that its connection has closed.
+    socket.on("close", ring);
     try {
       while (!request.readableEnded) {
         if (this.#bodyFault !== null) {
@@ -65,7 +70,8 @@ export class Http1Exchange implements HttpExchange {
         const piece: unknown = request.read();
         if (piece instanceof Uint8Array) {
           yield piece;
-        } else if (request.destroyed && !request.complete) {
+        } else if (request.destroyed || socket.destroyed) {
+          // A destroyed request never emits "end", even if all of its body has arrived.
           throw new RpcError(RPC_CODE.CANCELLED, "the client ended the request before its end");
         } else {
           await this.#bodyChanged.wait();
@@ -75,6 +81,7 @@ export class Http1Exchange implements HttpExchange {
       for (const event of events) {
         request.off(event, ring);
       }
+      socket.off("close", ring);
     }
   }
 
@@ -100,7 +107,7 @@ export class Http1Exchange implements HttpExchange {
   }
 
   write(piece: string): Promise<void> | null {
-    return this.#response.destroyed || this.#response.write(piece) ? null : this.#untilTaken();
+    return this.#isClosed || this.#response.write(piece) ? null : this.#untilTaken();
   }
 
   end(): void {
@@ -108,10 +115,19 @@ export class Http1Exchange implements HttpExchange {
   }
 
   onClosed(callback: () => void): void {
-    if (this.#response.destroyed) {
+    if (this.#isClosed) {
       callback();
     } else {
-      this.#response.once("close", callback);
+      this.#closedCallbacks.add(callback);
+    }
+  }
+
+  /** The server calls this when the response is complete or the connection has closed. */
+  closed(): void {
+    this.#isClosed = true;
+    for (const callback of this.#closedCallbacks) {
+      this.#closedCallbacks.delete(callback);
+      callback();
     }
   }
 
@@ -124,11 +140,11 @@ export class Http1Exchange implements HttpExchange {
     await new Promise<void>((resolve) => {
       const taken = (): void => {
         response.off("drain", taken);
-        response.off("close", taken);
+        this.#closedCallbacks.delete(taken);
         resolve();
       };
       response.on("drain", taken);
-      response.on("close", taken);
+      this.onClosed(taken);
     });
   }
 }

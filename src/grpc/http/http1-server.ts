@@ -40,8 +40,8 @@ export interface Http1ServerDependencies {
   readonly onClosed: () => void;
 }
 
-/** The requests of a connection that are not answered yet. */
-type Waiting = Http1Exchange[];
+/** The unanswered requests of a connection, oldest first, with the bytes that each has reserved. */
+type Waiting = Map<Http1Exchange, number>;
 
 /**
  * Serves HTTP/1.1 on connections that another server has accepted. The requests of a connection are
@@ -81,10 +81,15 @@ export class Http1Server {
 
   /** Takes over a connection. The socket must not have emitted its first bytes yet. */
   accept(socket: Socket): void {
-    this.#connections.set(socket, []);
+    const waiting: Waiting = new Map();
+    this.#connections.set(socket, waiting);
     socket.setKeepAlive(true, KEEPALIVE_MS);
     socket.once("close", () => {
       this.#connections.delete(socket);
+      // Node.js 20 emits no "close" for a response that is queued behind another one.
+      for (const exchange of waiting.keys()) {
+        this.#release(exchange, waiting);
+      }
       this.#dependencies.onClosed();
     });
     this.#server.emit("connection", socket);
@@ -108,11 +113,11 @@ export class Http1Server {
   #receive(request: IncomingMessage, response: ServerResponse, isContinueDue: boolean): void {
     const { socket } = request;
     const waiting = this.#connections.get(socket);
-    if (waiting === undefined || waiting.length >= this.#options.requestsMax) {
+    if (waiting === undefined || waiting.size >= this.#options.requestsMax) {
       socket.destroy();
       return;
     }
-    const bytes = waitingBytes(request, waiting.length > 0);
+    const bytes = waitingBytes(request, waiting.size > 0);
     try {
       this.#dependencies.memory.take(bytes);
     } catch (error) {
@@ -131,18 +136,28 @@ export class Http1Server {
     );
     response.once("finish", () => this.#limitRest(request));
     response.once("close", () => {
-      this.#dependencies.memory.take(-bytes);
-      waiting.shift();
-      const [next] = waiting;
-      if (next !== undefined && !socket.destroyed) {
+      this.#release(exchange, waiting);
+      const [next] = waiting.keys();
+      // After the last response of a connection, a request must not run, as it cannot be answered.
+      if (next !== undefined && socket.writable) {
         this.#dependencies.serve(next, socket);
       } else if (this.#isDraining) {
         this.#server.closeIdleConnections();
       }
     });
-    waiting.push(exchange);
-    if (waiting.length === 1) {
+    waiting.set(exchange, bytes);
+    if (waiting.size === 1 && socket.writable) {
       this.#dependencies.serve(exchange, socket);
+    }
+  }
+
+  /** Frees the memory of a request and ends its work, unless that has been done before. */
+  #release(exchange: Http1Exchange, waiting: Waiting): void {
+    const bytes = waiting.get(exchange);
+    if (bytes !== undefined) {
+      waiting.delete(exchange);
+      this.#dependencies.memory.take(-bytes);
+      exchange.closed();
     }
   }
 
@@ -154,7 +169,10 @@ export class Http1Server {
     if (!request.complete) {
       const { socket } = request;
       const timer = this.#dependencies.clock.after(LINGER_MS, () => socket.destroy());
-      const stop = (): void => timer[Symbol.dispose]();
+      const stop = (): void => {
+        timer[Symbol.dispose]();
+        socket.off("close", stop);
+      };
       request.once("end", stop);
       socket.once("close", stop);
     }
