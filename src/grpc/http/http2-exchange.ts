@@ -93,7 +93,7 @@ export class Http2Exchange implements HttpExchange, Http2StreamListener {
       status: head.status,
       fields: { ...head.fields, "content-length": String(bytes.length) },
     });
-    this.#stream.write({ head: bytes, body: NOTHING });
+    this.#writeBody(bytes);
     this.#stream.end(null);
   }
 
@@ -108,7 +108,7 @@ export class Http2Exchange implements HttpExchange, Http2StreamListener {
   }
 
   write(piece: string): Promise<void> | null {
-    this.#stream.write({ head: Buffer.from(piece), body: NOTHING });
+    this.#writeBody(Buffer.from(piece));
     return this.#stream.isOpen && this.#stream.queuedBytes > 0 ? this.#untilTaken() : null;
   }
 
@@ -196,6 +196,13 @@ export class Http2Exchange implements HttpExchange, Http2StreamListener {
         throw error;
       }
       this.#stream.reset(ERROR_CODE.ENHANCE_YOUR_CALM);
+    }
+  }
+
+  /** Clients treat a body in the response to HEAD as a protocol error, so it is left out. */
+  #writeBody(bytes: Buffer): void {
+    if (this.method !== "HEAD") {
+      this.#stream.write({ head: bytes, body: NOTHING });
     }
   }
 

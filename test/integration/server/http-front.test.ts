@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { connect as connectHttp2 } from "node:http2";
 import { type Socket, connect } from "node:net";
 import { afterEach, describe, expect, it } from "vitest";
@@ -326,6 +327,26 @@ describe("HTTP/2 without gRPC", () => {
 
     expect(await status).toBe(201);
     expect(Buffer.concat(chunks).toString()).toBe(`127.0.0.1:${port} ${"x".repeat(100_000)}`);
+  });
+
+  it.each(["/whole", "/pieces"])("has no body in the response to HEAD %s", async (path) => {
+    const { port } = await start(async (exchange) => {
+      if (exchange.target === "/whole") {
+        exchange.answer({ status: 200, fields: TEXT }, "body");
+      } else {
+        exchange.begin({ status: 200, fields: TEXT });
+        await exchange.write("body");
+        exchange.end();
+      }
+    });
+    const session = connectHttp2(`http://127.0.0.1:${port}`);
+    cleanups.push(() => session.destroy());
+    const stream = session.request({ ":method": "HEAD", ":path": path });
+
+    const [[headers], body] = await Promise.all([once(stream, "response"), stream.toArray()]);
+
+    expect([headers[":status"], body, stream.rstCode]).toEqual([200, [], 0]);
+    expect(headers["content-length"]).toBe(path === "/whole" ? "4" : undefined);
   });
 
   it("is refused to a client that does not take the answers that it has asked for", async () => {
