@@ -5,6 +5,7 @@
 import { Buffer } from "node:buffer";
 import { StringDecoder } from "node:string_decoder";
 import { CLIENT } from "../../gen/methods.ts";
+import { parseTimeout } from "../../grpc/grpc-wire.ts";
 import type { HttpExchange, LocalCalls } from "../../grpc/http/http-exchange.ts";
 import type { LocalCall } from "../../grpc/local-call.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
@@ -16,14 +17,23 @@ import { errorText } from "../../utils/thrown.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { failureOf, type Stage } from "./definition-errors.ts";
 import { asRpcError, openCall, writeAnswer } from "./http-calls.ts";
-import { JSON_FIELDS } from "./json-errors.ts";
+import { jsonHead } from "./json-errors.ts";
 import { RequestBody } from "./request-body.ts";
 
 /** A result is written in such pieces, so that it counts as unread until its client has read it. */
 const PIECE_BYTES = 16 * 1024;
 /** An idle stream gets a comment this often, so that proxies keep it open. */
 const COMMENT_EVERY_MS = 15_000;
-const EVENT_FIELDS = { "content-type": "text/event-stream", "cache-control": "no-store" };
+const EVENT_FIELDS = {
+  // Without a charset, Python's requests decodes the events as Latin-1.
+  "content-type": "text/event-stream; charset=utf-8",
+  "cache-control": "no-store",
+  // Without this header, nginx holds the events back until its buffer is full.
+  "x-accel-buffering": "no",
+};
+/** JSON allows these characters in a string, but Python ends a line at each of them. */
+const UNICODE_LINE_ENDS = /[\u0085\u2028\u2029]/g;
+const COMPRESSIONS = /\b(?:gzip|deflate|br|zstd|compress)\b/i;
 const METHODS = { commands: CLIENT.Propose, queries: CLIENT.Query, watch: CLIENT.LiveQuery };
 
 export interface DefinitionRequest {
@@ -86,6 +96,31 @@ function checkRequest({ exchange, refusal }: DefinitionRequest, { access }: Depe
   if (exchange.method !== "POST") {
     throw new RpcError(RPC_CODE.UNIMPLEMENTED, `the method must be POST, found ${exchange.method}`);
   }
+  checkTimeout(exchange.header("grpc-timeout"));
+}
+
+/** The gRPC server refuses a malformed timeout with INTERNAL, which implies an unknown outcome. */
+function checkTimeout(timeout: string | null): void {
+  try {
+    if (timeout !== null) {
+      parseTimeout(timeout);
+    }
+  } catch (error) {
+    const sentence = `the header grpc-timeout must be up to 8 digits and a unit, such as 5S or 500m, found ${JSON.stringify(timeout)}`;
+    throw new RpcError(RPC_CODE.INVALID_ARGUMENT, sentence, { cause: error });
+  }
+}
+
+function idempotencyKeyOf(exchange: HttpExchange): string | undefined {
+  const value = exchange.header("idempotency-key");
+  if (value === null) {
+    return undefined;
+  }
+  // Proxies and `fetch` join the values of a repeated header with commas.
+  const [first = "", ...others] = value.split(", ");
+  const key = first !== "" && others.every((other) => other === first) ? first : value;
+  // The header's specification puts the key in quotes, but most clients leave them out.
+  return key.replace(/^"(.*)"$/, "$1");
 }
 
 /** @throws RpcError INVALID_ARGUMENT or RESOURCE_EXHAUSTED. */
@@ -101,8 +136,7 @@ function encodeCall({ exchange, route, name }: DefinitionRequest, body: Uint8Arr
   const input = withoutByteOrderMark(body);
   const text = Buffer.from(input.buffer, input.byteOffset, input.length).toString();
   const hasInput = /\S/.test(text);
-  // The header's specification puts the key in quotes, but most clients leave them out.
-  const idempotencyKey = exchange.header("idempotency-key")?.replace(/^"(.*)"$/, "$1");
+  const idempotencyKey = idempotencyKeyOf(exchange);
   const fields = route === "commands" ? { command: decoded, idempotencyKey } : { query: decoded };
   const call = callWithJson(fields, hasInput ? input : null);
   const tooLarge = objectionToSize(call);
@@ -112,6 +146,12 @@ function encodeCall({ exchange, route, name }: DefinitionRequest, body: Uint8Arr
   try {
     JSON.parse(hasInput ? text : "null");
   } catch (error) {
+    // The header alone is no reason to refuse, because some clients put a charset into it.
+    const encoding = exchange.header("content-encoding") ?? "";
+    if (COMPRESSIONS.test(encoding)) {
+      const sentence = `the body must be JSON without compression, found Content-Encoding: ${encoding}`;
+      throw new RpcError(RPC_CODE.INVALID_ARGUMENT, sentence, { cause: error });
+    }
     throw invalid("the body must be JSON, or empty", error);
   }
   return call;
@@ -126,7 +166,7 @@ async function sendEvents(exchange: HttpExchange, call: LocalCall, clock: Clock)
     waiting += 1;
     written = written.then(async () => {
       for (const piece of pieces) {
-        await exchange.write(piece);
+        await exchange.write(escapeLineEnds(piece));
       }
       waiting -= 1;
       return undefined;
@@ -154,6 +194,13 @@ async function sendEvents(exchange: HttpExchange, call: LocalCall, clock: Clock)
   exchange.end();
 }
 
+function escapeLineEnds(json: string): string {
+  return json.replaceAll(
+    UNICODE_LINE_ENDS,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+}
+
 function* piecesOf(json: Uint8Array, [before, after]: readonly [string, string]): Iterable<string> {
   const decoder = new StringDecoder();
   for (let at = 0; at < json.length; at += PIECE_BYTES) {
@@ -164,6 +211,6 @@ function* piecesOf(json: Uint8Array, [before, after]: readonly [string, string])
 
 function answerFailure(exchange: HttpExchange, error: RpcError, stage: Stage): void {
   const { status, body } = failureOf(error, stage);
-  const fields = status === 405 ? { ...JSON_FIELDS, allow: "POST" } : JSON_FIELDS;
+  const fields = { ...jsonHead(status).fields, ...(status === 405 && { allow: "POST" }) };
   exchange.answer({ status, fields }, `${JSON.stringify(body)}\n`);
 }

@@ -16,6 +16,27 @@ const STATUSES = {
   unknown: 504,
 } as const;
 
+/**
+ * Each layer has its own limit for the size of a request. Only the code and the text of an error
+ * come back from a gRPC call, so the refusals are recognized by their texts.
+ */
+const OVERSIZED: readonly RegExp[] = [
+  /^the body of a request may have \d+ bytes/,
+  /^Received message larger than max /,
+  /^a proposal of \d+ bytes is too large/,
+  /^the request of a live query may have at most \d+ bytes/,
+];
+/**
+ * These limits are exceeded by the call itself, however idle the member is. The shorter time that a
+ * query gets for a minute after a timeout is not among them.
+ */
+const LASTING: readonly RegExp[] = [
+  /^a call may have at most \d+ JSON values/,
+  / (?:reads|returns) more than \d+ bytes, which is this member's limit: /,
+  / took longer than \S+ s, the limit of --query-timeout-seconds: /,
+  / has nearly filled this member's heap: /,
+];
+
 export interface HttpFailure {
   readonly status: number;
   readonly body: {
@@ -24,6 +45,8 @@ export interface HttpFailure {
     readonly code: string;
     readonly message: string;
     readonly outcome: "notDone" | "unknown" | "done";
+    /** This is present if the call has exceeded a limit that a retry would exceed again. */
+    readonly lasting?: true;
   };
 }
 
@@ -46,6 +69,14 @@ export function failureOf(error: RpcError, stage: Stage): HttpFailure {
     const outcome = kind === "unknown" ? "unknown" : kind === "resultLost" ? "done" : "notDone";
     return { status, body: { error: kind, code: name, message, outcome } };
   };
+  const lasting = ({ status, body }: HttpFailure): HttpFailure => ({
+    status,
+    body: { ...body, lasting: true },
+  });
+  const refusal = trailers[REFUSAL_TRAILER];
+  if (refusal === "trial") {
+    return lasting(failure("limit"));
+  }
   const code = REJECTIONS.find((one) => one === name);
   if (error.code === RPC_CODE.UNAUTHENTICATED || error.code === RPC_CODE.PERMISSION_DENIED) {
     return failure("denied", error.code === RPC_CODE.UNAUTHENTICATED ? 401 : 403);
@@ -56,7 +87,7 @@ export function failureOf(error: RpcError, stage: Stage): HttpFailure {
   if (code === undefined) {
     return failure(stage === "command" ? "unknown" : "unavailable");
   }
-  if (trailers[REFUSAL_TRAILER] === "result-not-kept") {
+  if (refusal === "result-not-kept") {
     return failure("resultLost");
   }
   if (isNoSuchCall({ code, message }) || (stage === "request" && code === "NOT_FOUND")) {
@@ -67,8 +98,15 @@ export function failureOf(error: RpcError, stage: Stage): HttpFailure {
   }
   const cause = causeOf({ code, message });
   // Without this trailer, it is the member that has refused the command, and not the application.
-  if (cause === "refused" && stage === "command" && !(REFUSAL_TRAILER in trailers)) {
+  if (cause === "refused" && stage === "command" && refusal === undefined) {
     return failure("unavailable");
+  }
+  const matches = (texts: readonly RegExp[]): boolean => texts.some((text) => text.test(message));
+  if (cause !== "refused" && refusal === undefined && matches(OVERSIZED)) {
+    return lasting(failure(cause, 413));
+  }
+  if (cause === "limit" && (refusal === "state-machine" || matches(LASTING))) {
+    return lasting(failure(cause));
   }
   const { status, body } = failure(cause);
   const own = decodeError(error);

@@ -6,7 +6,7 @@ import type { LocalCall } from "../../grpc/local-call.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { asRpcError, metadataOf, openCall, writeAnswer, writePiece } from "./http-calls.ts";
-import { JSON_FIELDS, answerError, errorLine, httpStatusOf } from "./json-errors.ts";
+import { answerError, errorLine, httpStatusOf, jsonHead } from "./json-errors.ts";
 import { messageFromJson } from "./json-reader.ts";
 import { PIECE_CHARACTERS, jsonFromMessage } from "./json-writer.ts";
 import { type MessageType, MessageTypes, type MethodType } from "./message-types.ts";
@@ -153,7 +153,7 @@ async function answerStream(
   const begin = (status: number): void => {
     if (!hasBegun) {
       hasBegun = true;
-      exchange.begin({ status, fields: JSON_FIELDS });
+      exchange.begin(jsonHead(status));
     }
   };
   try {

@@ -1,5 +1,5 @@
 import { STATUS_CODES } from "node:http";
-import type { HttpExchange } from "../../grpc/http/http-exchange.ts";
+import type { HttpExchange, HttpHead } from "../../grpc/http/http-exchange.ts";
 import { RPC_CODE, type RpcCode, type RpcError } from "../../grpc/rpc-error.ts";
 
 /**
@@ -28,6 +28,12 @@ const HTTP_STATUSES: Readonly<Record<RpcCode, number>> = {
 
 export const JSON_FIELDS: Readonly<Record<string, string>> = { "content-type": "application/json" };
 
+/** Returns the head of a JSON response. RFC 9110 requires that a 401 says how to authenticate. */
+export function jsonHead(status: number): HttpHead {
+  const fields = status === 401 ? { ...JSON_FIELDS, "www-authenticate": "Bearer" } : JSON_FIELDS;
+  return { status, fields };
+}
+
 export function httpStatusOf({ code }: RpcError): number {
   return HTTP_STATUSES[code];
 }
@@ -38,10 +44,7 @@ export function httpStatusOf({ code }: RpcError): number {
  */
 export function answerError(exchange: HttpExchange, error: RpcError): void {
   const { code, message } = error;
-  exchange.answer(
-    { status: httpStatusOf(error), fields: JSON_FIELDS },
-    JSON.stringify({ error: message, code, message }),
-  );
+  exchange.answer(jsonHead(httpStatusOf(error)), JSON.stringify({ error: message, code, message }));
 }
 
 /** Returns the last JSON line of a failed stream, with the field names of both etcd 3.5 and 3.6. */
