@@ -2,12 +2,21 @@
  * What an application needs beside its commands, at real members: HTTP, raftctl, indexes and logs.
  */
 import { writeFile } from "node:fs/promises";
+import { type IncomingMessage, request } from "node:http";
 import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { pageText } from "../../support/fetch-page.ts";
+import { commandOf } from "../../support/programs.ts";
 import { type RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
-import { type Finished, type Running, startRaftctl } from "../../support/raftctl-child.ts";
+import {
+  type Finished,
+  type Running,
+  startProgram,
+  startRaftctl,
+} from "../../support/raftctl-child.ts";
 import { createTestFolder } from "../../support/test-folder.ts";
 import { startCluster } from "../../support/test-members.ts";
 
@@ -38,6 +47,7 @@ export default defineStateMachine({
       if (rows.get(key) === "boom") throw new ApplicationError("BOOM", "ended");
       return rows.get(key);
     },
+    spin() { for (;;); },
     who: (_input, { caller }) => caller,
     find: (email, { rows }) => users.byEmail.first(rows, { where: { email } })?.key,
   },
@@ -170,13 +180,12 @@ describe("a definition over HTTP", () => {
       await scene.post("commands/put", { key: "a", value });
     }
     await ended;
-    expect(stream.headers.get("content-type")).toBe("text/event-stream");
     expect(events.replaceAll(/^:\n\n/gm, "")).toMatch(
       /^data: "one"\n\ndata: "two\\nlines"\n\nevent: error\ndata: {"error":"refused","code":"BOOM".*}\n\n$/,
     );
     expect(await watching.finished).toMatchObject({ code: 1, stdout: '"one"\n"two\\nlines"\n' });
 
-    expect((await scene.call("gett").finished).stderr).toContain("queries: get, who, find");
+    expect((await scene.call("gett").finished).stderr).toContain("queries: get, spin, who, find");
     expect((await scene.call("get", "a").finished).stderr).toContain("the input must be JSON");
     const metrics = await scene.metrics();
     expect(metrics).toContain(
@@ -186,6 +195,87 @@ describe("a definition over HTTP", () => {
     expect(metrics).not.toContain('name="missing"');
   });
 
+  it("streams a live query in a form that suits nginx and Python's requests", async () => {
+    const scene = await Scene.start({ size: 1 });
+    await scene.post("commands/put", { key: "a", value: "Å\u0085\u2028\u2029" });
+
+    const stream = await scene.fetch("watch/get", { body: '"a"' });
+    let events = "";
+    for await (const text of stream.body!.pipeThrough(new TextDecoderStream())) {
+      events += text;
+      if (events.endsWith("\n\n")) {
+        break;
+      }
+    }
+
+    expect(Object.fromEntries(stream.headers)).toMatchObject({
+      "content-type": "text/event-stream; charset=utf-8",
+      "x-accel-buffering": "no",
+    });
+    expect(events).toBe('data: "Å\\u0085\\u2028\\u2029"\n\n');
+  });
+
+  it("answers an oversized body with 413, and marks the limits that a retry cannot pass", async () => {
+    const scene = await Scene.start({ size: 1, args: ["--query-timeout-seconds=1"] });
+    const lasting = (status: number, error: string) => [
+      status,
+      { error, outcome: "notDone", lasting: true },
+    ];
+
+    for (const [path, bytes, error] of [
+      ["commands/put", 1_800_000, "invalid"],
+      ["commands/put", 2_400_000, "limit"],
+      ["commands/put", 3_000_000, "limit"],
+      ["queries/get", 2_400_000, "limit"],
+      ["watch/get", 20_000, "invalid"],
+    ] as const) {
+      expect(await scene.post(path, "x".repeat(bytes))).toMatchObject(lasting(413, error));
+    }
+    for (const [path, input] of [
+      ["commands/repeat", 3_000_000],
+      ["commands/put", Array.from({ length: 100_001 }, () => 0)],
+      ["queries/spin", null],
+    ] as const) {
+      expect(await scene.post(path, input)).toMatchObject(lasting(429, "limit"));
+    }
+  });
+
+  it("runs a command once if its Idempotency-Key header is repeated", async () => {
+    const scene = await Scene.start({ size: 1 });
+    const url = `http://${scene.cluster.node(1).addresses.client}/commands/put`;
+    const put = async (...keys: string[]): Promise<unknown> => {
+      const options = { method: "POST", agent: false, headers: { "idempotency-key": keys } };
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        request(url, options, resolve).on("error", reject).end('{"key":"a","value":1}');
+      });
+      return await json(response);
+    };
+
+    const index = await put("k");
+
+    expect(index).toEqual(expect.any(Number));
+    for (const keys of [["k", "k"], ["k", "other"], ["k, k, k"], ['"k", "k"']]) {
+      expect(await put(...keys)).toBe(index);
+    }
+    expect(await put("k, other")).toBeGreaterThan(Number(index));
+  });
+
+  it("names a malformed timeout or a compressed body as the mistake", async () => {
+    const scene = await Scene.start({ size: 1 });
+    const invalid = (text: string) => [
+      400,
+      { error: "invalid", outcome: "notDone", message: expect.stringContaining(text) },
+    ];
+
+    expect(await scene.post("commands/repeat", 1, { "grpc-timeout": "5s" })).toMatchObject(
+      invalid("grpc-timeout"),
+    );
+    const headers = { "content-encoding": "gzip", "grpc-timeout": "1H" };
+    const zipped = await scene.fetch("commands/repeat", { body: gzipSync("1"), headers });
+    expect([zipped.status, await zipped.json()]).toMatchObject(invalid("Content-Encoding: gzip"));
+    expect(await scene.post("commands/repeat", 1, headers)).toEqual([200, "ä"]);
+  });
+
   it("needs the same credentials as gRPC", async () => {
     const scene = await Scene.start({ size: 1, args: ["--auth-mode=Require"] });
     const authorization = `Bearer ${scene.cluster.node(1).token}`;
@@ -193,7 +283,42 @@ describe("a definition over HTTP", () => {
     for (const path of ["commands/refuse", "queries/who", "watch/who"]) {
       expect(await scene.post(path)).toMatchObject([401, { error: "denied" }]);
     }
+    for (const [path, method] of [
+      ["commands/refuse", "POST"],
+      ["metrics", "GET"],
+    ] as const) {
+      const { status, headers } = await scene.fetch(path, { method });
+      expect([status, headers.get("www-authenticate")]).toEqual([401, "Bearer"]);
+    }
     expect(await scene.post("queries/who", null, { authorization })).toEqual([200, "root"]);
+  });
+});
+
+describe("raftctl with a definition", () => {
+  it("says that call leaves piped input unread, unless the note would join the result", async () => {
+    const scene = await Scene.start({ size: 1 });
+    const endpoint = `--endpoint=${scene.cluster.node(1).addresses.client}`;
+    const call = [...commandOf("raftctl"), "call", "repeat", endpoint, "--timeout=600"];
+    const env = { PATH: process.env["PATH"], HOME: scene.folder };
+    const shell = (script: string) =>
+      startProgram(["sh", "-c", script, "sh", ...call], env).finished;
+
+    expect(await shell('echo 2 | { "$@"; cat; }')).toMatchObject({
+      stdout: '""\n2\n',
+      stderr: expect.stringContaining("add -f -"),
+    });
+    expect(await shell('echo 2 | "$@" -f -')).toEqual({ code: 0, stdout: '"ää"\n', stderr: "" });
+    expect(await shell('echo 2 | "$@" 2>&1 | cat')).toMatchObject({ stdout: '""\n' });
+    expect(await shell('"$@"')).toEqual({ code: 0, stdout: '""\n', stderr: "" });
+  });
+
+  it("prints a retried timer on one line", async () => {
+    const scene = await Scene.start({ size: 1 });
+    await scene.succeed("commands/greet", "a\nb");
+    await eventually(async () => expect(await scene.metrics()).toMatch(/^raft_timers_kept 1$/m));
+    await scene.succeed("commands/put", { key: "text", value: "hello" });
+
+    expect((await scene.admin("timers", "retry", "--all")).stdout).toBe('"greet/a\\nb": ran\n');
   });
 });
 

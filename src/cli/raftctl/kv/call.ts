@@ -16,6 +16,11 @@ export async function call(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, signal } = context;
   const [name = "", text] = command.arguments;
   const input = checkedInput(await givenBytes(context, INPUT, text));
+  // Standard input may belong to a surrounding script and may never end, so it is only read on
+  // request. The note is left out where it would end up in a result that a script parses.
+  if (input === null && terminal.mayHaveInput?.() === true && terminal.mixesOutputs?.() !== true) {
+    terminal.note(`calling ${name} without input: add -f - to read it from standard input`);
+  }
   const idempotencyKey = command.values.get("idempotency-key");
   using client = await connectTo(context, "kv get");
   const print = (result: Uint8Array): void => terminal.out(Buffer.from(result).toString());

@@ -33,7 +33,7 @@ export async function listTimers(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
   const timers = await (await Timers.find(context)).list();
   const rows = timers.map(({ name, failedAt, input, message }) => [
-    /\p{Cc}/u.test(name) ? JSON.stringify(name) : name,
+    onOneLine(name),
     failedAt.replace(/\.\d+Z$/, "Z"),
     shortened(JSON.stringify(input), CHARACTERS_SHOWN.input),
     shortened(message, CHARACTERS_SHOWN.error),
@@ -65,7 +65,8 @@ async function resolve(
   }
   const timers = await Timers.find(context);
   const names = given === undefined ? (await timers.list()).map(({ name }) => name) : [given];
-  const question = `The work of ${given ?? `${names.length} failed timers`} will never be done.`;
+  const subject = given === undefined ? `${names.length} failed timers` : onOneLine(given);
+  const question = `The work of ${subject} will never be done.`;
   if (discard && names.length > 0 && !(await confirm(context, question))) {
     throw new CliError("nothing was discarded", EXIT_CODE.failure);
   }
@@ -77,9 +78,12 @@ async function resolve(
     const outcome = answer === null ? "missing" : failure === null ? done : "failed";
     results.push({ name, outcome, ...(failure !== null && { message: failure }) });
     if (!isJson) {
-      const text = { missing: "no such timer is kept", failed: `failed again: ${failure}` };
+      const text = {
+        missing: "no such timer is kept",
+        failed: `failed again: ${onOneLine(failure ?? "")}`,
+      };
       terminal.out(
-        `${name}: ${outcome === "missing" || outcome === "failed" ? text[outcome] : done}`,
+        `${onOneLine(name)}: ${outcome === "missing" || outcome === "failed" ? text[outcome] : done}`,
       );
     }
   }
@@ -167,6 +171,11 @@ function timerOf(timer: raft.v1.FailedTimer.$Properties): FailedTimer {
     input: isDefined ? (valueAt(whole, "input") ?? null) : whole,
     isCut,
   };
+}
+
+/** Quotes a text with control characters, so that it cannot pass for the line of another timer. */
+function onOneLine(text: string): string {
+  return /\p{Cc}/u.test(text) ? JSON.stringify(text) : text;
 }
 
 function shortened(text: string, length: number): string {

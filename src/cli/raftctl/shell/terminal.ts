@@ -54,6 +54,8 @@ export interface Terminal {
    * nobody can answer.
    */
   readLine?(question: string, signal: AbortSignal): Promise<string>;
+  /** True if standard input is a pipe, or a file that is not empty. Nothing is read from it. */
+  mayHaveInput?(): boolean;
   /** True if standard input is a keyboard: the user must be told that input is expected. */
   readonly inputIsTerminal: boolean;
   /**
@@ -128,6 +130,10 @@ export function processTerminal(
       const [output, error] = [fstatSync(1, { bigint: true }), fstatSync(2, { bigint: true })];
       const isKept = output.isFile() || output.isFIFO();
       return isKept && output.ino !== 0n && output.ino === error.ino && output.dev === error.dev;
+    },
+    mayHaveInput: () => {
+      const input = fstatSync(0);
+      return input.isFIFO() || (input.isFile() && input.size > 0);
     },
     readLine: readTypedLine,
     inputIsTerminal: process.stdin.isTTY,

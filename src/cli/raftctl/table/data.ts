@@ -143,7 +143,7 @@ export const DATA_COMMANDS: readonly CommandRow[] = forTask("Read and write", [
     },
     summary: "run a command or a query of your definition",
     details:
-      "The state machine must come from defineStateMachine. INPUT is JSON, and so is the result, which takes one line. The exit code is 1 if the call is refused, and 75 if it is unknown whether a command has taken effect. If a repeated command has taken effect before, but its result was too large to keep, it is 0 without a result.",
+      "The state machine must come from defineStateMachine. INPUT is JSON, and so is the result, which takes one line. Standard input is only read with -f -. The exit code is 1 if the call is refused, and 75 if it is unknown whether a command has taken effect. If a repeated command has taken effect before, but its result was too large to keep, it is 0 without a result.",
     examples: {
       "Run a command": `raftctl call acquire '{"lock":"report","by":"ann"}'`,
       "Follow a query": `raftctl call holder '"report"' --watch`,
