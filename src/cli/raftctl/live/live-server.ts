@@ -128,7 +128,7 @@ export class LiveServer {
       return;
     }
     const closed = new AbortController();
-    response.once("close", () => closed.abort());
+    onceClosed(response, () => closed.abort());
     const found = await this.#keys(path, url.searchParams, closed.signal);
     const { status, body } = found ?? { status: 404, body: { problem: "there is no such page" } };
     const contentType = "application/json; charset=utf-8";
@@ -146,8 +146,20 @@ export class LiveServer {
         response.write(`${JSON.stringify(message)}\n`);
       }
     });
-    response.once("close", () => subscription[Symbol.dispose]());
+    onceClosed(response, () => subscription[Symbol.dispose]());
   }
+}
+
+/** Node.js 20 emits no "close" for a response that is queued behind another one. */
+function onceClosed(response: ServerResponse, callback: () => void): void {
+  const { socket } = response.req;
+  const closed = (): void => {
+    socket.off("close", closed);
+    response.off("close", closed);
+    callback();
+  };
+  socket.once("close", closed);
+  response.once("close", closed);
 }
 
 function send(response: ServerResponse, page: PageFile & { readonly status: number }): void {
