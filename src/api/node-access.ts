@@ -40,7 +40,7 @@ export interface TrialPort {
    */
   whyNotPropose(
     proposal: Uint8Array,
-    call: { readonly deadlineMs: number; readonly party: Party },
+    call: { readonly deadlineMs: number; readonly party: Party; readonly signal?: AbortSignal },
   ): Promise<ProposalRefusal | null>;
 }
 

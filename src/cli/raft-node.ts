@@ -28,11 +28,14 @@ async function check(
 ): Promise<ExitCode> {
   const { checkModule } = await import("../process/hosting/module-check.ts");
   try {
-    const { rulesVersion, indexes } = await checkModule(module, options);
+    const { rulesVersion, indexes, resolvesIndexes = false } = await checkModule(module, options);
     const version = rulesVersion === null ? "" : `, and has version ${rulesVersion} of its rules`;
     console.log(`the state machine can be loaded${version}`);
     if (indexes.length > 0) {
       console.log(`its indexes are ${JSON.stringify(indexes)}`);
+    }
+    if (indexes.length > 0 && !resolvesIndexes) {
+      console.log("it cannot read a changed index, because it uses a package before 0.7.0");
     }
     return EXIT_CODE.ok;
   } catch (error) {

@@ -137,6 +137,8 @@ export interface RowAdministration {
   readonly names: CallNames | null;
   /** The declarations of the module's indexes, which need not be in force yet. */
   readonly declaredIndexes: readonly string[];
+  /** This is not true for a definition from an older package, which cannot read a changed index. */
+  readonly resolvesIndexes?: boolean;
   indexes(): readonly IndexReport[];
   /** Returns the command that continues to build or delete an index, or null if none is needed. */
   indexStep(): Uint8Array | null;

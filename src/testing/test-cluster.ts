@@ -13,6 +13,7 @@ import {
   nameOfIndex,
   unlistedIndexesOf,
 } from "../state-machine/rows/index-spec.ts";
+import { loadAfresh } from "../state-machine/rows/fresh-module.ts";
 import { decodeRowEntry, encodeSwitch } from "../state-machine/rows/row-entry.ts";
 import { UNLISTED_INDEX } from "../state-machine/rows/row-state-machine.ts";
 import { stampOf } from "../state-machine/sessions/session-envelope.ts";
@@ -20,7 +21,6 @@ import type { CommandResult, Stamp } from "../state-machine/types.ts";
 import { type Logger, SILENT_LOGGER } from "../utils/logger.ts";
 import { onSharedAbort } from "../utils/on-abort.ts";
 import { WakeUp } from "../utils/wake-up.ts";
-import { loadAfresh } from "./fresh-module.ts";
 import { MemberLimits, type TestLimits } from "./member-limits.ts";
 import { TwinMachines } from "./twin-machines.ts";
 

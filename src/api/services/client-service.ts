@@ -133,7 +133,14 @@ async function openSession(
 
 async function propose(
   request: raft.v1.ProposeRequest,
-  { deadlineMs, caller, peer, trace, party }: ProposalCall & Pick<RpcContext, "party">,
+  {
+    deadlineMs,
+    caller,
+    peer,
+    trace,
+    party,
+    signal,
+  }: ProposalCall & Pick<RpcContext, "party" | "signal">,
   { access }: ClientServiceDependencies,
 ): Promise<raft.v1.ProposeResponse.$Shape> {
   const sequence = checkInteger(request.sequence, "sequence");
@@ -155,7 +162,7 @@ async function propose(
     application?.stamp(proposal, { deadlineMs, caller: nameOfCaller(caller), failsFast: true }) ??
     proposal;
   const data = stamped instanceof Promise ? await stamped : stamped;
-  const refusal = trials && (await trials.whyNotPropose(data, { deadlineMs, party }));
+  const refusal = trials && (await trials.whyNotPropose(data, { deadlineMs, party, signal }));
   if (refusal) {
     throw trialError(refusal);
   }
@@ -218,7 +225,11 @@ function proposeStream(
       requests,
       stopping: context.stopping,
       propose: async (request) => {
-        const step = { ...stepOf(context, options, dependencies.clock), party: context.party };
+        const step = {
+          ...stepOf(context, options, dependencies.clock),
+          party: context.party,
+          signal: context.signal,
+        };
         try {
           return await propose(request, step, dependencies);
         } catch (error) {

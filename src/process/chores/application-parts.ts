@@ -4,7 +4,6 @@ import {
   FORMAT_VERSION_STORED_INDEXES,
 } from "../../model/format-versions.ts";
 import type { RaftNode } from "../../node.ts";
-import { whyIndexesMayDiffer } from "../../state-machine/rows/index-spec.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { FormatSwitch } from "./format-switch.ts";
@@ -16,6 +15,7 @@ import {
   type ApplicationDependencies,
   type ApplicationOptions,
 } from "../hosting/application.ts";
+import { whyIndexesMayDiffer } from "../hosting/changed-indexes.ts";
 
 export interface ApplicationParts {
   readonly application: Application;
@@ -51,6 +51,7 @@ export function createApplicationParts(
     );
     const warning = whyIndexesMayDiffer({
       declared: administration.declaredIndexes,
+      resolvesIndexes: administration.resolvesIndexes === true,
       stored: administration.indexes(),
       formatVersion: dependencies.formatUsed(),
     });

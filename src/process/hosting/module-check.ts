@@ -10,7 +10,11 @@ import { importStateMachine, type StateMachineModule } from "./state-machine-mod
 export async function checkModule(
   module: StateMachineModule,
   { creates }: { readonly creates: boolean },
-): Promise<{ readonly rulesVersion: number | null; readonly indexes: readonly string[] }> {
+): Promise<{
+  readonly rulesVersion: number | null;
+  readonly indexes: readonly string[];
+  readonly resolvesIndexes?: boolean;
+}> {
   const create = await importStateMachine(module);
   if (!creates) {
     return { rulesVersion: null, indexes: [] };
@@ -18,5 +22,7 @@ export async function checkModule(
   const machine = await create({ store: new MemoryStateStore() });
   const rulesVersion = machine.rulesVersions?.known ?? null;
   await machine.close();
-  return { rulesVersion, indexes: machine.rowInspection?.administration?.declaredIndexes ?? [] };
+  const { declaredIndexes: indexes = [], resolvesIndexes } =
+    machine.rowInspection?.administration ?? {};
+  return { rulesVersion, indexes, ...(resolvesIndexes === true && { resolvesIndexes }) };
 }

@@ -1,7 +1,8 @@
 import { pathToFileURL } from "node:url";
+import { loadAfresh } from "../../state-machine/rows/fresh-module.ts";
 import { describeUnlisted, unlistedIndexesOf } from "../../state-machine/rows/index-spec.ts";
 import { installLastingGlobals } from "../../state-machine/rows/lasting-globals.ts";
-import { rowStateMachine } from "../../state-machine/rows/row-state-machine.ts";
+import { rowMachineWith } from "../../state-machine/rows/row-state-machine.ts";
 import type { StampedRowRules } from "../../state-machine/rows/types.ts";
 import type {
   CreateStateMachine,
@@ -38,6 +39,9 @@ const TYPESCRIPT_CODES: Readonly<Record<string, string>> = {
   ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX:
     "Node.js only removes types: replace enums, namespaces and parameter properties, or compile the module with tsc",
 };
+
+/** A member imports its module several times while it starts. */
+const trialCopies = new Map<string, StampedRowRules>();
 
 export interface StateMachineDependencies {
   readonly store: StateStore;
@@ -104,8 +108,9 @@ export async function importStateMachine({
       `the state machine ${path} is invalid: ${describeUnlisted(unlisted)}`,
     );
   }
+  const forTrials = rules.trialRuns ? await copyForTrials(path) : rules;
   try {
-    const createRows = rowStateMachine(rules);
+    const createRows = rowMachineWith(rules, { forTrials });
     return (dependencies) => createRows(options, dependencies);
   } catch (error) {
     throw error instanceof RangeError
@@ -139,6 +144,23 @@ export async function createStateMachine(
     );
   }
   return complete(machine, given.store);
+}
+
+/**
+ * A trial run can be cut off anywhere, for example while a regular expression has a `lastIndex`. It
+ * gets the module's variables to itself, so that real commands find them as on every other member.
+ */
+async function copyForTrials(path: string): Promise<StampedRowRules> {
+  try {
+    const copy = trialCopies.get(path) ?? (await loadAfresh(pathToFileURL(path)));
+    trialCopies.set(path, copy);
+    return copy;
+  } catch (error) {
+    throw new ConfigurationError(
+      `trialRuns needs a second copy of the state machine ${path}, which cannot be loaded: ${errorText(error)}`,
+      { cause: error },
+    );
+  }
 }
 
 async function importModule(path: string): Promise<object> {

@@ -39,11 +39,13 @@ export interface TrialQueueDependencies {
 interface Waiting {
   readonly command: TrialCommand;
   readonly deadlineMs: number;
+  /** No trial run stalls the member for a client that has gone. */
+  readonly signal: AbortSignal | undefined;
   readonly resolve: (refusal: ProposalRefusal | null) => void;
   readonly reject: (error: unknown) => void;
 }
 
-/** Runs trials in short rounds. The parties take turns, and each one's commands keep their order. */
+/** Runs trials in short rounds. Parties are served round-robin, and each keeps its order. */
 export class TrialQueue implements TrialPort {
   readonly #timeoutMs: number;
   readonly #dependencies: TrialQueueDependencies;
@@ -66,7 +68,7 @@ export class TrialQueue implements TrialPort {
 
   whyNotPropose(
     proposal: Uint8Array,
-    { deadlineMs, party }: Parameters<TrialPort["whyNotPropose"]>[1],
+    { deadlineMs, party, signal }: Parameters<TrialPort["whyNotPropose"]>[1],
   ): Promise<ProposalRefusal | null> {
     return new Promise((resolve, reject) => {
       const command = this.#dependencies.newCommandIn(proposal);
@@ -74,7 +76,7 @@ export class TrialQueue implements TrialPort {
         resolve(null);
         return;
       }
-      this.#waiting.push(party, { command, deadlineMs, resolve, reject });
+      this.#waiting.push(party, { command, deadlineMs, signal, resolve, reject });
       if (!this.#isRunning) {
         void this.#runRounds();
       }
@@ -107,11 +109,12 @@ export class TrialQueue implements TrialPort {
       }
       taken.push(one);
     }
-    const ready = taken.filter(({ deadlineMs, reject }) => {
-      if (nowMs >= deadlineMs) {
-        reject(notTried("its time was over before its trial run"));
+    const ready = taken.filter(({ deadlineMs, signal, reject }) => {
+      const isOver = nowMs >= deadlineMs || signal?.aborted === true;
+      if (isOver) {
+        reject(notTried("its call had ended before its trial run"));
       }
-      return nowMs < deadlineMs;
+      return !isOver;
     });
     const { trials, watch, clock } = this.#dependencies;
     const limits = { timeoutMs: this.#timeoutMs, roundMs: ROUND_MS, clock, watch };

@@ -1,8 +1,8 @@
 /** Collections that take more than this share of the time are worth memory to make them rarer. */
 const COSTLY_SHARE = 0.04;
 /**
- * A follower of a saturated leader is idle for most of the time, so its collections never reach that
- * share. But it shares the processors with other members, and their writes wait for it.
+ * A follower of a saturated leader is mostly idle, so its collections never reach that share.
+ * But it shares the processors with other members, and their writes wait for it.
  */
 const HEAVY_ENTRIES_PER_SECOND = 1000;
 /** One full collection, or one pause of the process, must not count as a heavy load. */

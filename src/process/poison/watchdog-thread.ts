@@ -17,6 +17,7 @@ const KILL_AFTER_SECONDS = 20;
 const HEAP_LOOK_MS = 10;
 /** No check of the heap begins this close to a query's interruption, which it could swallow. */
 const HEAP_LAST_MS = 30;
+const ASK_AGAIN_MS = 100;
 
 const { memory: buffer, dataDir, timeoutSeconds }: WatchdogData = workerData;
 // A query leaves no time to load this. A Node.js without an inspector fails only at its use.
@@ -28,6 +29,7 @@ let observed: number | null = null;
 // Seconds are counted and not measured, so that a process that was suspended does not look hung.
 let seconds = 0;
 let query = { id: 0, seconds: 0 };
+let askedAtMs = 0;
 
 setInterval(() => {
   watchCommands();
@@ -56,9 +58,16 @@ async function watchHeap(): Promise<never> {
 async function guardHeap(leftMs: number): Promise<void> {
   const post = await connect();
   const isLate = leftMs <= HEAP_LAST_MS;
+  // A request has no effect if it meets a full stack, or is itself interrupted.
+  const isDue = memory.checkState() === "idle" || performance.now() - askedAtMs > ASK_AGAIN_MS;
   if (memory.moveCheck("held", "ending") || (isLate && memory.moveCheck("running", "ending"))) {
     post("Runtime.terminateExecution", {});
-  } else if (!isLate && memory.moveCheck("idle", "asked")) {
+  } else if (
+    isDue &&
+    (!isLate || leftMs < -ASK_AGAIN_MS) &&
+    (memory.moveCheck("idle", "asked") || memory.checkState() === "asked")
+  ) {
+    askedAtMs = performance.now();
     post("Runtime.evaluate", callOf(CHECK_HEAP, null));
   }
 }

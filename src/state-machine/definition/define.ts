@@ -2,7 +2,7 @@ import { types } from "node:util";
 import { withLazyVersion } from "../rows/lazy-version.ts";
 import { encodeError, looksCoded } from "../rows/application-error.ts";
 import { checksOf } from "../rows/checks.ts";
-import { INDEXES, UNLISTED } from "../rows/index-spec.ts";
+import { INDEXES, RESOLVES_INDEXES, UNLISTED } from "../rows/index-spec.ts";
 import { encodeJson } from "../rows/json.ts";
 import { findLostValue } from "../rows/lost-values.ts";
 import { builtInTypeOf, messageOf, ruleError } from "../rows/row-refusal.ts";
@@ -90,7 +90,7 @@ export function defineStateMachine<
   const indexes = declaredIndexes(definition.tables ?? []);
   return {
     version,
-    ...(indexes.length === 0 ? {} : { [INDEXES]: indexes }),
+    ...(indexes.length === 0 ? {} : { [INDEXES]: indexes, [RESOLVES_INDEXES]: true }),
     ...(unlistedIndexes().length === 0 ? {} : { [UNLISTED]: unlistedIndexes }),
     ...(commandBytesMax === undefined ? {} : { commandBytesMax }),
     ...(trialRuns === undefined ? {} : { trialRuns }),

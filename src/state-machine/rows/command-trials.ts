@@ -12,7 +12,12 @@ import { callName } from "./call-name.ts";
 import { missingParts } from "./command-context.ts";
 import { seededRandom, withEntryGlobals } from "./entry-globals.ts";
 import type { Catalog } from "./index-catalog.ts";
-import { INTERRUPTED_AFTER, runInterruptibly, threadCpuMs } from "./interruptible.ts";
+import {
+  INTERRUPTED_AFTER,
+  runInterruptibly,
+  threadCpuMs,
+  waitForInterruption,
+} from "./interruptible.ts";
 import { withLastingGlobals } from "./lasting-globals.ts";
 import type { Ledger } from "./ledger.ts";
 import { NO_LOG } from "./no-log.ts";
@@ -35,6 +40,8 @@ const ATTEMPTS_MAX = 10;
  * not optimized the command's code yet needs more stack for the same recursion.
  */
 const STACK_FILLER: readonly number[] = Array.from({ length: 48 * 1024 }, () => 0);
+/** Each promise of a command is kept, and gets a handler afterwards that takes more memory. */
+const PROMISES_MAX = 20_000;
 const PASSED: TrialVerdict = { kind: "passed" };
 
 type Resource = Extract<TrialVerdict, { readonly kind: "refused" }>["resource"];
@@ -125,11 +132,22 @@ export class CommandTrials implements TrialRuns {
     let hasFilledHeap = false;
     try {
       watch?.begin();
-      restoringGlobals(index, () =>
-        runInterruptibly(() => Reflect.apply(runAll, undefined, STACK_FILLER), interruptMs),
+      const run = (): void => {
+        runInterruptibly(() => Reflect.apply(runAll, undefined, STACK_FILLER), interruptMs);
+        watch?.next("", Infinity);
+      };
+      withoutStrayPromises(
+        () => restoringGlobals(index, run),
+        NO_LOG,
+        (count) => {
+          if (count === PROMISES_MAX && interruptMs > 0) {
+            hasFilledHeap = true;
+            waitForInterruption();
+          }
+        },
       );
     } finally {
-      hasFilledHeap = watch?.end() ?? false;
+      hasFilledHeap = watch?.end() === true || hasFilledHeap;
       for (const draft of drafts) {
         draft[Symbol.dispose]();
       }
@@ -146,7 +164,7 @@ export class CommandTrials implements TrialRuns {
       const { count = 0, cpuMs: earlierMs = 0 } = this.#attempts.get(command) ?? {};
       const cpuMs = earlierMs + threadCpuMs() - startCpuMs;
       if (lacked !== "time" || cpuMs >= CPU_SHARE * timeoutMs) {
-        return [this.#refusal(command, { resource: lacked, timeoutMs })];
+        return [this.#refusal(command, { resource: lacked, timeoutMs, isThrottled: count > 1 })];
       }
       this.#attempts.set(command, { count: count + 1, cpuMs });
       return count + 1 < ATTEMPTS_MAX ? [] : [{ kind: "starved" }];
@@ -180,7 +198,11 @@ export class CommandTrials implements TrialRuns {
 
   #refusal(
     { data }: TrialCommand,
-    { resource, timeoutMs }: { readonly resource: Resource; readonly timeoutMs: number },
+    {
+      resource,
+      timeoutMs,
+      isThrottled,
+    }: { readonly resource: Resource; readonly timeoutMs: number; readonly isThrottled: boolean },
   ): TrialVerdict {
     const entry = decodeRowEntry(data, "refuse");
     const command = entry.kind === "command" ? entry.command : null;
@@ -197,7 +219,11 @@ export class CommandTrials implements TrialRuns {
         "look for a loop that keeps allocating, or give the members more memory",
       ],
     }[resource];
-    const message = `${callName("command", command)} ${what} in its trial run, and was not proposed: ${advice}`;
+    const hint =
+      resource === "time" && isThrottled
+        ? "; this member also got less than half of a processor in several attempts, so it may need more CPU"
+        : "";
+    const message = `${callName("command", command)} ${what} in its trial run, and was not proposed: ${advice}${hint}`;
     return { kind: "refused", resource, name: isKnown === true ? given : "", message };
   }
 }
@@ -212,10 +238,7 @@ function restoringGlobals(index: number, call: () => unknown): void {
   const now = Date.now();
   const values = { now, random: seededRandom(index, now) };
   try {
-    withoutStrayPromises(
-      () => withLastingGlobals(values, () => withEntryGlobals(values, call)),
-      NO_LOG,
-    );
+    withLastingGlobals(values, () => withEntryGlobals(values, call));
   } finally {
     globalThis.RangeError = real;
   }

@@ -7,7 +7,7 @@ import { EmptySpans } from "./empty-spans.ts";
 import { weightOf } from "./json-scan.ts";
 import { decodeStored } from "./json.ts";
 import { LateUseError } from "./late-use.ts";
-import { keyAfter, keyOfRow, rangeOf, rowKey } from "./row-layout.ts";
+import { keyAfter, keyOfRow, rangeOf, type RawRange, rowKey } from "./row-layout.ts";
 import { ruleError } from "./row-refusal.ts";
 import type { ReadableRows, RowBounds } from "./types.ts";
 
@@ -39,11 +39,6 @@ interface DraftDependencies {
   readonly checks?: Pick<CallChecks, "raise">;
   /** Is called with the `weightOf` a row before the application gets it, and may throw. */
   readonly reading?: (weight: number) => void;
-}
-
-export interface RawRange {
-  readonly start: Uint8Array;
-  readonly end: Uint8Array;
 }
 
 /** All rows by their stored keys, including the machine's own. */

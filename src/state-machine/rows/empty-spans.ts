@@ -1,7 +1,6 @@
 import { OrderedRows, type RowsEditor } from "../../model/ordered-rows.ts";
 import { compareBytes } from "../bytes.ts";
-import type { RawRange } from "./draft-rows.ts";
-import { keyAfter } from "./row-layout.ts";
+import { keyAfter, type RawRange } from "./row-layout.ts";
 
 /**
  * A client may choose the bounds of a scan, and no limit counts their length. A span keeps only

@@ -5,7 +5,6 @@
  */
 import { Buffer } from "node:buffer";
 import { compareBytes } from "../bytes.ts";
-import type { RawRange } from "./draft-rows.ts";
 import {
   fieldOfRow,
   type IndexRange,
@@ -13,7 +12,7 @@ import {
   type IndexValue,
   isIndexValue,
 } from "./index-spec.ts";
-import { keyAfter, ownKey, rowKey } from "./row-layout.ts";
+import { keyAfter, ownKey, rowKey, type RawRange } from "./row-layout.ts";
 
 /** The most bytes of a row's key and indexed values together. This is part of the format. */
 const ENTRY_BYTES_MAX = 2048;

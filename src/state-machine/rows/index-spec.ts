@@ -1,8 +1,10 @@
 /** How indexes are declared, and how the code of a definition reads them. */
-import { FORMAT_VERSION_STORED_INDEXES } from "../../model/format-versions.ts";
 
 /** A definition may come from another copy of this package than the member that runs it. */
 export const INDEXES: unique symbol = Symbol.for("raftcluster.indexes");
+
+/** Marks a definition whose code calls `IndexReader.resolve`. */
+export const RESOLVES_INDEXES: unique symbol = Symbol.for("raftcluster.resolvesIndexes");
 
 export const UNLISTED: unique symbol = Symbol.for("raftcluster.unlistedIndexes");
 
@@ -57,22 +59,6 @@ export function unlistedIndexesOf(rules: object): readonly string[] {
 
 export function describeUnlisted(names: readonly string[]): string {
   return `the ${names.length === 1 ? "index" : "indexes"} ${names.join(", ")} would have no effect: list each indexed table in the tables of defineStateMachine, or delete its indexes`;
-}
-
-/** Returns a warning if a module changes an index before its commands can read the stored one. */
-export function whyIndexesMayDiffer(facts: {
-  /** The module's indexes, as `describeIndex` gives them. */
-  readonly declared: readonly string[];
-  readonly stored: readonly { readonly name: string; readonly declaration: string }[];
-  readonly formatVersion: number;
-}): string | null {
-  const { declared, stored, formatVersion } = facts;
-  const changed = stored.filter(({ name, declaration }) =>
-    declared.some((one) => one.startsWith(`${name} (`) && one !== declaration),
-  );
-  return changed.length === 0 || formatVersion >= FORMAT_VERSION_STORED_INDEXES
-    ? null
-    : `the module changes ${changed.map(({ name }) => name).join(", ")} under the same name, but the cluster does not use format version ${FORMAT_VERSION_STORED_INDEXES} yet, so a command that reads such an index during the rolling update makes the members differ: keep the index as it is, add the changed one under a new name, read the old one until the new one is ready, and drop the old one in a later version`;
 }
 
 export function nameOfIndex({ table, name }: IndexSpec): string {

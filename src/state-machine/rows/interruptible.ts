@@ -53,3 +53,8 @@ export function threadCpuMs(): number {
   const { user, system } = newer.threadCpuUsage?.() ?? process.cpuUsage();
   return (user + system) / 1000;
 }
+
+/** Blocks this thread. Without `maxMs`, only the time limit of `runInterruptibly` ends that. */
+export function waitForInterruption(maxMs = Infinity): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, maxMs);
+}

@@ -1,7 +1,7 @@
 import type { KeyRange } from "../../utils/range-tree.ts";
 import { asBuffer } from "../bytes.ts";
-import type { RawRange, RawRows } from "./draft-rows.ts";
-import { rangeOf, rowKey } from "./row-layout.ts";
+import type { RawRows } from "./draft-rows.ts";
+import { rangeOf, rowKey, type RawRange } from "./row-layout.ts";
 import type { ReadableRows } from "./types.ts";
 
 /** Returns a stored key as a byte string, which compares like the bytes. */

@@ -135,3 +135,9 @@ export function checkVersion(found: number, supported: number): void {
     );
   }
 }
+
+/** Stored keys from `start` up to, but not including, `end`. */
+export interface RawRange {
+  readonly start: Uint8Array;
+  readonly end: Uint8Array;
+}

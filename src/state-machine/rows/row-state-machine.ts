@@ -33,7 +33,13 @@ import { type MissingParts, missingParts } from "./command-context.ts";
 import { checkTrialOption, CommandTrials } from "./command-trials.ts";
 import { listFailedTimers } from "./failed-timers.ts";
 import { type Catalog, checkIndexes, inForce, readCatalog, reportOf } from "./index-catalog.ts";
-import { describeIndex, indexesOf, type IndexSpec, isSameIndex } from "./index-spec.ts";
+import {
+  describeIndex,
+  indexesOf,
+  type IndexSpec,
+  isSameIndex,
+  RESOLVES_INDEXES,
+} from "./index-spec.ts";
 import { decodeStored } from "./json.ts";
 import { type Ledger, readLedger } from "./ledger.ts";
 import { type Follower, LiveQueries } from "./live-queries.ts";
@@ -83,10 +89,16 @@ export function rowStateMachine(
   return rowMachineWith(rules, {});
 }
 
-/** Does the same for a test, whose own heap says nothing about that of a member. */
+/**
+ * Does the same with the `memory` of a test, whose own heap says nothing about that of a member, or
+ * with another copy of the rules `forTrials`.
+ */
 export function rowMachineWith(
   rules: StampedRowRules,
-  { memory }: { readonly memory?: QueryMemory | undefined },
+  {
+    memory,
+    forTrials = rules,
+  }: { readonly memory?: QueryMemory | undefined; readonly forTrials?: StampedRowRules },
 ): ReturnType<typeof rowStateMachine> {
   const { version = RULES_VERSION_FIRST } = rules;
   if (!Number.isSafeInteger(version) || version < RULES_VERSION_FIRST) {
@@ -101,7 +113,8 @@ export function rowMachineWith(
     );
   }
   checkTrialOption(rules.trialRuns);
-  return (_options, dependencies) => new RowStateMachine({ rules, version, memory }, dependencies);
+  return (_options, dependencies) =>
+    new RowStateMachine({ rules, forTrials, version, memory }, dependencies);
 }
 
 class RowStateMachine implements StateMachine {
@@ -138,6 +151,7 @@ class RowStateMachine implements StateMachine {
   constructor(
     options: {
       readonly rules: StampedRowRules;
+      readonly forTrials: StampedRowRules;
       readonly version: number;
       readonly memory: QueryMemory | undefined;
     },
@@ -159,7 +173,7 @@ class RowStateMachine implements StateMachine {
       return view.appliedIndex;
     });
     this.#load();
-    this.rowInspection = this.#inspection();
+    this.rowInspection = this.#inspection(options.forTrials);
     const isRefused = this.rowInspection.needsStamps;
     this.#missing = missingParts({ isRefused }, { logger: this.#logger });
     this.rulesVersions = {
@@ -344,6 +358,7 @@ class RowStateMachine implements StateMachine {
     return {
       names: this.#reports.names,
       declaredIndexes: declared.map(describeIndex),
+      resolvesIndexes: RESOLVES_INDEXES in this.#rules,
       indexes: () => inForce(this.#catalog).map(reportOf),
       indexStep: () => (this.#catalog.some(({ next }) => next !== null) ? INDEX_STEP : null),
       keptTimers: () => this.#ledger?.failedTimers ?? 0,
@@ -358,7 +373,7 @@ class RowStateMachine implements StateMachine {
     return this.#ledger && { index: this.#ledger.digestIndex, digest: this.#ledger.digest };
   }
 
-  #inspection(): RowInspection {
+  #inspection(forTrials: StampedRowRules): RowInspection {
     const scan = (range: ScanRange): readonly KeyValue[] => this.#read((view) => view.scan(range));
     return {
       needsStamps: this.#rules.needsStamps === true,
@@ -385,7 +400,7 @@ class RowStateMachine implements StateMachine {
       administration: this.#administration(),
       trials: this.#rules.trialRuns
         ? new CommandTrials({
-            rules: this.#rules,
+            rules: forTrials,
             known: this.#known,
             names: this.#reports.names,
             state: () => ({

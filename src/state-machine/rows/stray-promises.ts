@@ -10,12 +10,16 @@ let isWatching = false;
  *
  * Only the outermost of several nested calls does anything, so the inner ones may be interrupted.
  */
-export function withoutStrayPromises<T>(call: () => T, logger: Logger): T {
+export function withoutStrayPromises<T>(
+  call: () => T,
+  logger: Logger,
+  created: (count: number) => void = () => undefined,
+): T {
   if (isWatching) {
     return call();
   }
-  const created: Promise<unknown>[] = [];
-  const stop = promiseHooks.onInit((promise) => void created.push(promise));
+  const promises: Promise<unknown>[] = [];
+  const stop = promiseHooks.onInit((promise) => created(promises.push(promise)));
   isWatching = true;
   try {
     return call();
@@ -23,7 +27,7 @@ export function withoutStrayPromises<T>(call: () => T, logger: Logger): T {
     isWatching = false;
     stop();
     let isLogged = false;
-    for (const promise of created) {
+    for (const promise of promises) {
       promise.catch((err: unknown) => {
         if (!isLogged) {
           isLogged = true;

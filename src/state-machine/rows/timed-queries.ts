@@ -76,7 +76,10 @@ export class TimedQueries {
     };
     try {
       watch?.begin();
-      withoutStrayPromises(() => runInterruptibly(runAll, interruptMs), this.#logger);
+      withoutStrayPromises(() => {
+        runInterruptibly(runAll, interruptMs);
+        watch?.next("", Infinity);
+      }, this.#logger);
     } finally {
       hasFilledHeap = watch?.end() ?? false;
       for (const run of runs) {

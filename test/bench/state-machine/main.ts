@@ -1,7 +1,8 @@
 /**
  * `npm run bench:state-machine -- [--seconds N] [--rounds N] [--timers N] [--watches N]`: the
  * commands of a definition beside puts of the key-value store, again with trial runs, and again
- * with many pending timers and unrelated live queries. The clusters run at the same time, and get the load in alternation.
+ * with many pending timers and unrelated live queries. The clusters run at the same time, and get
+ * the load in alternation.
  */
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";

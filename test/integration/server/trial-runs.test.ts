@@ -14,12 +14,19 @@ const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 /** The limit is the default one of a member with the usual election timeout. */
 const MODULE = `
 import { defineStateMachine } from "./product/dist/define/index.js";
+const WORD = /\\w+/g;
 export default defineStateMachine({
   trialRuns: { timeoutMs: 400 },
   commands: {
     add: (key, { rows }) => rows.put("n/" + key, [Date.now(), Math.random()]),
     spin: (_input, { rows }) => { rows.put("trace", 1); for (;;) Math.random(); },
     recurse: (_input, { rows }) => { const depth = () => (rows.get("a"), 1 + depth()); return depth(); },
+    words(text) {
+      const words = [];
+      for (let found; (found = WORD.exec(text)); words.push(found[0])) while (found[0] === "stuck");
+      return words;
+    },
+    promises: () => { for (const notify = async () => {}; ; ) notify(); },
     objects: () => { for (const days = []; ; ) days.push({ seats: new Array(200).fill(null) }); },
     strings: () => { for (let all = new Map(), at = 0; ; at += 1) all.set("key " + at, at); },
     buffers: () => { for (const all = []; ; ) all.push(Buffer.alloc(100_000, 1)); },
@@ -127,7 +134,19 @@ describe("members with 256 MiB and trial runs", () => {
 
   // The guard races with the command, so a machine that stalls at the wrong moment can defeat it.
   fullOnly?.it("refuse commands that allocate without end (real time)", async () => {
-    await survive(["objects", "strings", "buffers"]);
+    await survive(["objects", "strings", "buffers", "promises"]);
+  });
+
+  it("keep what an interrupted trial run leaves in the module from real commands", async () => {
+    const session = (await startMembers(1)).client.session();
+    const words = (input: string): Promise<Buffer> =>
+      session.propose(JSON.stringify({ command: "words", input }));
+
+    await expect(words("this gets stuck")).rejects.toThrow("in its trial run");
+
+    expect(String(await words("one two three four five"))).toBe(
+      '["one","two","three","four","five"]',
+    );
   });
 
   it("are asked only once by a client, whose session goes on", async () => {

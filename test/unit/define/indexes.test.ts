@@ -7,7 +7,7 @@ import {
   type ReadContext,
   type Table,
 } from "../../../src/define/index.ts";
-import { whyIndexesMayDiffer } from "../../../src/state-machine/rows/index-spec.ts";
+import { whyIndexesMayDiffer } from "../../../src/process/hosting/changed-indexes.ts";
 import { INDEX_STEP } from "../../../src/state-machine/rows/row-entry.ts";
 import { ownRange } from "../../../src/state-machine/rows/row-layout.ts";
 import { createTestCluster } from "../../../src/testing/index.ts";
@@ -349,11 +349,24 @@ describe("an index that the next version changes under the same name", () => {
     const [, next] = await members(false);
     const declared = next.inspection.administration!.declaredIndexes;
     const warningAt = (formatVersion: number, own = declared): string | null =>
-      whyIndexesMayDiffer({ declared: own, stored: reports(next) ?? [], formatVersion });
+      whyIndexesMayDiffer({
+        declared: own,
+        resolvesIndexes: true,
+        stored: reports(next) ?? [],
+        formatVersion,
+      });
 
     expect(await call(next, "page", FIRST)).toBe(
       "UNIMPLEMENTED: the index users.byTeam is not in force, because the cluster has not switched to a version that lists its table",
     );
+    expect(next.inspection.administration?.resolvesIndexes).toBe(true);
+    const ofOldPackage = {
+      declared,
+      resolvesIndexes: false,
+      stored: reports(next) ?? [],
+      formatVersion: 19,
+    };
+    expect(whyIndexesMayDiffer(ofOldPackage)).toContain("before 0.7.0");
     expect(warningAt(18)).toMatch(/^the module changes users.byTeam under .* under a new name/);
     expect([warningAt(19), warningAt(18, ['users.other (on "age")'])]).toEqual([null, null]);
   });

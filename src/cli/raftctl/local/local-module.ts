@@ -4,7 +4,7 @@ import type { NodeMachine } from "../../../operator/admin/node-machine.ts";
 import type { StartedModule } from "../../../operator/local-host/local-store.ts";
 import { hashIfReadable, isRollingOutModule } from "../../../operator/local-host/module-rollout.ts";
 import { isRunning } from "../../../operator/local-host/process-identity.ts";
-import { whyIndexesMayDiffer } from "../../../state-machine/rows/index-spec.ts";
+import { declares, whyIndexesMayDiffer } from "../../../process/hosting/changed-indexes.ts";
 import { MIB } from "../../../utils/byte-units.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import {
@@ -147,13 +147,25 @@ async function checkModule(
   const declared = trial.kind === "loaded" ? trial.indexes : stored;
   const { indexes = [], formatVersion = 0 } = current ?? {};
   return {
-    removed: stored.filter((index) => !declared.includes(index)),
-    warning: whyIndexesMayDiffer({ declared, stored: indexes, formatVersion }),
+    removed: indexes
+      .filter(({ name: index }) => !declared.some((one) => declares(one, index)))
+      .map(({ declaration }) => declaration),
+    warning: whyIndexesMayDiffer({
+      declared,
+      resolvesIndexes: trial.kind === "loaded" && trial.resolvesIndexes,
+      stored: indexes,
+      formatVersion,
+    }),
   };
 }
 
 type Trial =
-  | { readonly kind: "loaded"; readonly version: number; readonly indexes: readonly string[] }
+  | {
+      readonly kind: "loaded";
+      readonly version: number;
+      readonly indexes: readonly string[];
+      readonly resolvesIndexes: boolean;
+    }
   | { readonly kind: "failed"; readonly problem: string };
 
 /** Loads the module in a process of its own, because its code may exit, hang or print. */
@@ -177,7 +189,8 @@ function tryModule(
         reject(new CliError("interrupted: nothing was changed", EXIT_CODE.interrupted));
       } else if (error === null && verdict !== null) {
         const indexes: string[] = JSON.parse(/^its indexes are (.*)$/m.exec(out)?.[1] ?? "[]");
-        resolve({ kind: "loaded", version: Number(verdict[1] ?? 1), indexes });
+        const resolvesIndexes = !/^it cannot read a changed index/m.test(out);
+        resolve({ kind: "loaded", version: Number(verdict[1] ?? 1), indexes, resolvesIndexes });
       } else {
         const why =
           error?.killed === true

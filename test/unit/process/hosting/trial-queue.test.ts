@@ -36,7 +36,7 @@ function queueWith({ timeoutMs = null }: { readonly timeoutMs?: number | null } 
   );
   const send = (text: string, { party = ANN, deadlineMs = Infinity } = {}) =>
     queue.whyNotPropose(Buffer.from(text), { party, deadlineMs });
-  return { send, tried, limits, refused };
+  return { queue, send, tried, limits, refused };
 }
 
 describe("the queue of trial runs", () => {
@@ -66,11 +66,13 @@ describe("the queue of trial runs", () => {
     },
   );
 
-  it("tries neither a known retry nor a command whose time is over", async () => {
-    const { send, tried } = queueWith();
+  it("tries neither a known retry nor a command whose call has ended", async () => {
+    const { queue, send, tried } = queueWith();
 
     expect(await send("retry")).toBeNull();
     await expect(send("good", { deadlineMs: 0 })).rejects.toThrow("was not proposed");
+    const abandoned = { party: ANN, deadlineMs: Infinity, signal: AbortSignal.abort() };
+    await expect(queue.whyNotPropose(Buffer.from("good"), abandoned)).rejects.toThrow("had ended");
     expect(tried).toEqual([]);
   });
 

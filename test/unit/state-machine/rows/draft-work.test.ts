@@ -29,7 +29,7 @@ async function workOf({ stored, batch }: Run): Promise<{ work: number; last: unk
   }
 }
 
-/** Four times the rows take four times the work if it is linear, and 16 times if it is quadratic. */
+/** Four times the rows take four times as much linear work, and 16 times as much quadratic work. */
 async function expectLinear(runOf: (count: number) => Run, last: unknown): Promise<void> {
   const [small, large] = [await workOf(runOf(COUNT)), await workOf(runOf(4 * COUNT))];
 

@@ -1,12 +1,15 @@
 import module from "node:module";
 import { isAbsolute } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type { StampedRowRules } from "../state-machine/rows/types.ts";
-import { valueAt } from "../utils/json.ts";
+import type { StampedRowRules } from "./types.ts";
+import { valueAt } from "../../utils/json.ts";
 
 const PARAMETER = "raftcluster-copy";
 /** This package is not loaded again, even where it is linked instead of installed. */
-const OWN_FILES: string = new URL("../", import.meta.url).href;
+const OWN_FILES: string = new URL(
+  import.meta.url.endsWith(".ts") ? "../../" : "../",
+  import.meta.url,
+).href;
 const { cache } = module.createRequire(import.meta.url);
 
 interface Resolved {
@@ -56,8 +59,9 @@ export async function loadAfresh(place: URL | string): Promise<StampedRowRules> 
     },
   });
   try {
-    const exported = valueAt({ ...(await import(/* @vite-ignore */ url.href)) }, "default");
-    const rules = [exported, valueAt(exported, "default")].find(isRules);
+    const loaded: object = { ...(await import(/* @vite-ignore */ url.href)) };
+    const exported = valueAt(loaded, "default");
+    const rules = [loaded, exported, valueAt(exported, "default")].find(isRules);
     if (rules === undefined) {
       throw new TypeError(
         `${String(place)} must export the result of defineStateMachine as its default`,
