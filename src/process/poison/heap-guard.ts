@@ -1,7 +1,7 @@
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import type { QueryWatch } from "../../state-machine/row-inspection.ts";
-import { threadCpuMs, waitForInterruption } from "../../state-machine/rows/interruptible.ts";
+import { waitForInterruption } from "../../state-machine/rows/interruptible.ts";
 import { oldHeapBytes } from "../../state-machine/rows/query-memory.ts";
 import { MIB } from "../../utils/byte-units.ts";
 import type { WatchdogMemory } from "./watchdog-memory.ts";
@@ -14,10 +14,6 @@ const USED_MIN: number = 40 * MIB;
 const GARBAGE_BYTES: number = 4 * MIB;
 /** The timer of `node:vm` counts whole milliseconds, so it may fire a little early. */
 const LEFT_MS_MIN = 5;
-/** A query that has had this much CPU time after its limit has lost its interruption. */
-const OVERDUE_MS = 100;
-/** As arguments, these take more of the stack than a check needs. */
-const STACK_PROBE: readonly number[] = Array.from({ length: 16 * 1024 }, () => 0);
 
 /**
  * Keeps a query or a trial run that allocates without end from crashing the member, whose client
@@ -25,9 +21,9 @@ const STACK_PROBE: readonly number[] = Array.from({ length: 16 * 1024 }, () => 0
  * and the query is held there until its time limit.
  *
  * The inspector swallows an interruption that comes during its call. So the watchdog sends a second
- * one behind a check that is held or late, or that finds the query long overdue. Only `node:vm` can
- * catch that interruption, and only once its own time limit has passed. So a check does not return
- * from the state `ending` before that limit, and the query does not return from it at all.
+ * one behind a check that is held, and after a check that has been interrupted. Only `node:vm` can
+ * catch that interruption, and only once its own time limit has passed. So a held check waits for
+ * that limit, and a query does not return once the second interruption is on its way.
  */
 export class HeapGuard implements QueryWatch {
   readonly #memory: WatchdogMemory;
@@ -35,7 +31,6 @@ export class HeapGuard implements QueryWatch {
   #hasHeld = false;
   /** The memory of buffers at the first check of this query. They lie outside the heap. */
   #externalBytes: number | null = null;
-  #overdueSinceCpuMs: number | null = null;
 
   constructor({ memory }: { readonly memory: WatchdogMemory }) {
     this.#memory = memory;
@@ -48,14 +43,13 @@ export class HeapGuard implements QueryWatch {
   }
 
   next(name: string, interruptedInMs: number): void {
-    this.#overdueSinceCpuMs = null;
     this.#memory.setQuery(name, interruptedInMs);
   }
 
   settle(): void {
     const memory = this.#memory;
     memory.setQuery("", Infinity);
-    const isOver = memory.moveCheck("running", "idle") || memory.moveCheck("held", "idle");
+    const isOver = memory.moveCheck("asked", "idle") || memory.moveCheck("held", "idle");
     if (!isOver && memory.checkState() === "ending") {
       waitForInterruption();
     }
@@ -63,61 +57,22 @@ export class HeapGuard implements QueryWatch {
 
   end(): boolean {
     this.#memory.toggleQueries();
-    for (const state of ["asked", "running", "held", "ending"] as const) {
+    for (const state of ["asked", "held", "ending"] as const) {
       this.#memory.moveCheck(state, "idle");
     }
     return this.#hasHeld;
   }
 
   check(): void {
-    // In a deep recursion this throws, before the watchdog can come to rely on the check.
-    Reflect.apply(Number, undefined, STACK_PROBE);
-    const memory = this.#memory;
-    const leftMs = memory.runningQuery()?.interruptedInMs ?? Infinity;
-    if (leftMs < LEFT_MS_MIN && this.#hasLostInterruption(leftMs)) {
-      this.#endOverdue();
-    } else if (leftMs < LEFT_MS_MIN || leftMs === Infinity) {
-      // Nothing would end the wait of a check that comes between two queries, or after the limit.
-      memory.moveCheck("asked", "idle");
-    } else if (memory.moveCheck("asked", "running")) {
-      try {
-        this.#holdIfFull();
-      } finally {
-        if (!memory.moveCheck("running", "idle")) {
-          waitForInterruption();
-        }
-      }
+    const leftMs = this.#memory.runningQuery()?.interruptedInMs ?? Infinity;
+    // Nothing would end the wait of a check that comes between two queries, or after the limit.
+    if (leftMs < LEFT_MS_MIN || leftMs === Infinity || this.#excessBytes() <= GARBAGE_BYTES) {
+      return;
     }
-  }
-
-  #holdIfFull(): void {
-    if (this.#excessBytes() > GARBAGE_BYTES) {
-      this.#collectGarbage();
-      if (this.#excessBytes() > 0) {
-        this.#hasHeld = true;
-        this.#memory.moveCheck("running", "held");
-      }
-    }
-  }
-
-  /**
-   * After a pause of the process, a query is overdue although its interruption is still to come.
-   */
-  #hasLostInterruption(leftMs: number): boolean {
-    if (leftMs > -OVERDUE_MS) {
-      return false;
-    }
-    this.#overdueSinceCpuMs ??= threadCpuMs();
-    return threadCpuMs() - this.#overdueSinceCpuMs > OVERDUE_MS;
-  }
-
-  /** The wait lets the timer of `node:vm` fire, in case it has only been starved. */
-  #endOverdue(): void {
-    const memory = this.#memory;
-    if (memory.moveCheck("asked", "held")) {
-      do {
-        waitForInterruption(OVERDUE_MS);
-      } while (memory.checkState() === "held");
+    this.#collectGarbage();
+    if (this.#excessBytes() > 0 && this.#memory.moveCheck("asked", "held")) {
+      this.#hasHeld = true;
+      waitForInterruption();
     }
   }
 

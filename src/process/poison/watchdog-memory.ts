@@ -20,12 +20,11 @@ const NAME_BYTES_MAX = 256;
 
 /**
  * How far a check of the heap has come:
- * - `asked`: the watchdog has sent its request.
- * - `running`: the main thread has begun the check. It stays so if the check is interrupted.
+ * - `asked`: the watchdog waits for the answer, and the query has not returned since it asked.
  * - `held`: the heap is nearly full, and the check waits for the query's time limit.
  * - `ending`: the watchdog has asked for the query's termination, which follows the check.
  */
-const CHECK_STATES = ["idle", "asked", "running", "held", "ending"] as const;
+const CHECK_STATES = ["idle", "asked", "held", "ending"] as const;
 export type CheckState = (typeof CHECK_STATES)[number];
 
 /** The memory in which the main thread shows the watchdog what the state machine is doing. */

@@ -3,21 +3,25 @@
  * with the main thread, which may be stuck in an endless loop.
  */
 import { writeSync } from "node:fs";
+import type { Session as InspectorSession } from "node:inspector";
 import { setTimeout as sleep } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
 import { commandsText, FAILED_COMMAND_ADVICE } from "../../utils/failed-command.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { LastNote } from "./last-note.ts";
-import { CHECK_HEAP, END_HUNG, type WatchdogData, WatchdogMemory } from "./watchdog-memory.ts";
+import {
+  CHECK_HEAP,
+  type CheckState,
+  END_HUNG,
+  type WatchdogData,
+  WatchdogMemory,
+} from "./watchdog-memory.ts";
 
 const WARN_AFTER_SECONDS = 3;
 /** How long the main thread gets to log where it is stuck, before the process is killed. */
 const KILL_AFTER_SECONDS = 20;
 /** A query can fill the heap of a small member in a tenth of a second. */
 const HEAP_LOOK_MS = 10;
-/** No check of the heap begins this close to a query's interruption, which it could swallow. */
-const HEAP_LAST_MS = 30;
-const ASK_AGAIN_MS = 100;
 
 const { memory: buffer, dataDir, timeoutSeconds }: WatchdogData = workerData;
 // A query leaves no time to load this. A Node.js without an inspector fails only at its use.
@@ -29,7 +33,7 @@ let observed: number | null = null;
 // Seconds are counted and not measured, so that a process that was suspended does not look hung.
 let seconds = 0;
 let query = { id: 0, seconds: 0 };
-let askedAtMs = 0;
+let isAsking = false;
 
 setInterval(() => {
   watchCommands();
@@ -47,7 +51,7 @@ async function watchHeap(): Promise<never> {
     const running = memory.runningQuery();
     const leftMs = running !== null && running.id === id ? running.interruptedInMs : Infinity;
     if (leftMs < Infinity) {
-      await guardHeap(leftMs).catch((error: unknown) => {
+      guardHeap().catch((error: unknown) => {
         log(`the heap of a slow query cannot be checked: ${errorText(error)}`);
       });
     }
@@ -55,21 +59,29 @@ async function watchHeap(): Promise<never> {
 }
 
 /** `HeapGuard` explains why a query is terminated a second time. */
-async function guardHeap(leftMs: number): Promise<void> {
-  const post = await connect();
-  const isLate = leftMs <= HEAP_LAST_MS;
-  // A request has no effect if it meets a full stack, or is itself interrupted.
-  const isDue = memory.checkState() === "idle" || performance.now() - askedAtMs > ASK_AGAIN_MS;
-  if (memory.moveCheck("held", "ending") || (isLate && memory.moveCheck("running", "ending"))) {
-    post("Runtime.terminateExecution", {});
-  } else if (
-    isDue &&
-    (!isLate || leftMs < -ASK_AGAIN_MS) &&
-    (memory.moveCheck("idle", "asked") || memory.checkState() === "asked")
-  ) {
-    askedAtMs = performance.now();
-    post("Runtime.evaluate", callOf(CHECK_HEAP, null));
+async function guardHeap(): Promise<void> {
+  const { Session } = await inspector;
+  const terminateFrom = (state: CheckState): void => {
+    if (memory.moveCheck(state, "ending")) {
+      send(new Session(), "Runtime.terminateExecution", {});
+    }
+  };
+  terminateFrom("held");
+  if (isAsking || !memory.moveCheck("idle", "asked")) {
+    return;
   }
+  isAsking = true;
+  const session = new Session();
+  session.connectToMainThread();
+  // After it has swallowed an interruption, the inspector fails every call until the query ends.
+  session.post("Runtime.evaluate", callOf(CHECK_HEAP, null), (error) => {
+    if (error !== null) {
+      terminateFrom("asked");
+    }
+    memory.moveCheck("asked", "idle");
+    isAsking = false;
+    session.disconnect();
+  });
 }
 
 /** No note is left, because the member does not meet the query again after its restart. */
@@ -117,20 +129,17 @@ function leaveNote(sentence: string): void {
  * signal would not do, because the first process of a container cannot even kill itself.
  */
 async function endProcess(sentence: string): Promise<void> {
-  (await connect())("Runtime.evaluate", callOf(END_HUNG, sentence));
+  const { Session } = await inspector;
+  send(new Session(), "Runtime.evaluate", callOf(END_HUNG, sentence));
   await sleep(KILL_AFTER_SECONDS * 1000);
   throw new Error("it is blocked outside JavaScript");
 }
 
-/** Returns a function that sends one message to the inspector of the main thread. */
-async function connect(): Promise<(method: string, parameters: object) => void> {
-  const { Session } = await inspector;
-  return (method, parameters) => {
-    const session = new Session();
-    session.connectToMainThread();
-    session.post(method, parameters);
-    session.disconnect();
-  };
+/** Does not wait for the answer, because a process cannot exit while a session is connected. */
+function send(session: InspectorSession, method: string, parameters: object): void {
+  session.connectToMainThread();
+  session.post(method, parameters);
+  session.disconnect();
 }
 
 function callOf(name: string, argument: string | null): { readonly expression: string } {

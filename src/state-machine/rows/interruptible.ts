@@ -54,7 +54,7 @@ export function threadCpuMs(): number {
   return (user + system) / 1000;
 }
 
-/** Blocks this thread. Without `maxMs`, only the time limit of `runInterruptibly` ends that. */
-export function waitForInterruption(maxMs = Infinity): void {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, maxMs);
+/** Blocks this thread until the time limit of `runInterruptibly` interrupts it. */
+export function waitForInterruption(): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 }

@@ -1,5 +1,6 @@
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { connect } from "../../../src/client/index.ts";
@@ -136,6 +137,22 @@ describe("members with 256 MiB and trial runs", () => {
   fullOnly?.it("refuse commands that allocate without end (real time)", async () => {
     await survive(["objects", "strings", "buffers", "promises"]);
   });
+
+  fullOnly?.it(
+    "end an endless trial run wherever a pause of the process falls (real time)",
+    async () => {
+      const { nodes, post } = await startMembers(1);
+
+      for (let round = 0; round < 40; round += 1) {
+        const answer = post(0, "commands/spin");
+        await sleep(20 + round);
+        nodes[0]?.child.kill("SIGSTOP");
+        await sleep(500);
+        nodes[0]?.child.kill("SIGCONT");
+        expect([429, 503]).toContain((await answer).status);
+      }
+    },
+  );
 
   it("keep what an interrupted trial run leaves in the module from real commands", async () => {
     const session = (await startMembers(1)).client.session();
