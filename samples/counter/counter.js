@@ -18,10 +18,5 @@ export function apply({ counter, add }, rows) {
   return value;
 }
 
-/**
- * Returns the value of a counter.
- *
- * @param {string} counter
- * @param {ReadableRows<number>} rows
- */
+/** @type {(counter: string, rows: ReadableRows<number>) => number} */
 export const query = (counter, rows) => rows.get(counter) ?? 0;
