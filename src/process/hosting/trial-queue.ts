@@ -14,8 +14,13 @@ import { mayBeDebugged } from "../../utils/debugging.ts";
 import type { Logger } from "../../utils/logger.ts";
 
 /** How long trial runs may go on before the member attends to its sockets and its log again. */
-const ROUND_MS = 2;
+const ROUND_MS = 10;
 const ROUND_COMMANDS = 64;
+/**
+ * A round costs as much as several trial runs. While commands overlap, each round first waits this
+ * long for more of them. A lone client never waits.
+ */
+const GATHER_MS = 5;
 /**
  * After a long round, the next one waits for this share of its time. A heartbeat and a write each
  * take several iterations of the event loop, which must not all wait for another endless command.
@@ -55,6 +60,7 @@ export class TrialQueue implements TrialPort {
   /** Slow commands are taken from the queue a few at a time, so that they do not delay others. */
   #width = 1;
   #isRunning = false;
+  #isBusy = false;
   #warnedAtMs = -Infinity;
 
   constructor(
@@ -87,17 +93,22 @@ export class TrialQueue implements TrialPort {
     const { clock } = this.#dependencies;
     this.#isRunning = true;
     while (this.#waiting.size + this.#next.length > 0) {
-      await yieldToIo();
+      await (this.#isBusy && this.#next.length === 0 ? this.#sleep(GATHER_MS) : yieldToIo());
+      this.#isBusy = this.#waiting.size + this.#next.length > 1;
       const startMs = clock.now();
       this.#runRound(startMs);
       const tookMs = clock.now() - startMs;
       if (tookMs > REST.afterMs) {
         // A pause of the process must not be followed by a long rest.
         const restMs = REST.share * Math.min(tookMs, this.#timeoutMs);
-        await new Promise<void>((resolve) => void clock.after(restMs, resolve));
+        await this.#sleep(restMs);
       }
     }
     this.#isRunning = false;
+  }
+
+  #sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => void this.#dependencies.clock.after(delayMs, resolve));
   }
 
   #runRound(nowMs: number): void {

@@ -21,7 +21,7 @@ const WARN_AFTER_SECONDS = 3;
 /** How long the main thread gets to log where it is stuck, before the process is killed. */
 const KILL_AFTER_SECONDS = 20;
 /** A query can fill the heap of a small member in a tenth of a second. */
-const HEAP_LOOK_MS = 10;
+const HEAP_LOOK_MS = 20;
 
 const { memory: buffer, dataDir, timeoutSeconds }: WatchdogData = workerData;
 // A query leaves no time to load this. A Node.js without an inspector fails only at its use.

@@ -23,6 +23,7 @@ import type { Ledger } from "./ledger.ts";
 import { NO_LOG } from "./no-log.ts";
 import { RowBatch, type RowBatchDependencies } from "./row-batch.ts";
 import { decodeRowEntry } from "./row-entry.ts";
+import { readVersion } from "./row-layout.ts";
 import { withoutStrayPromises } from "./stray-promises.ts";
 import type { StampedRowRules } from "./types.ts";
 import { ValueEncoder } from "./value-encoder.ts";
@@ -103,10 +104,26 @@ export class CommandTrials implements TrialRuns {
   }
 
   runSome(commands: readonly TrialCommand[], limits: QueryLimits): readonly TrialVerdict[] {
+    const state = this.#dependencies.state();
+    try {
+      return this.#runRound(commands, { state, limits });
+    } finally {
+      state.view.close();
+    }
+  }
+
+  #runRound(
+    commands: readonly TrialCommand[],
+    {
+      state,
+      limits,
+    }: { readonly state: ReturnType<TrialDependencies["state"]>; readonly limits: QueryLimits },
+  ): readonly TrialVerdict[] {
     const { timeoutMs, roundMs, clock, watch } = limits;
-    const { view, ...state } = this.#dependencies.state();
+    const { view } = state;
     const shared = { get: view.get.bind(view), scan: view.scan.bind(view), close: () => undefined };
     const index = view.appliedIndex + 1;
+    const version = readVersion(view);
     const drafts: RowBatch[] = [];
     const outcomes: (Resource | null)[] = [];
     const [roundEndMs, startCpuMs] = [clock.now() + roundMs, threadCpuMs()];
@@ -114,7 +131,7 @@ export class CommandTrials implements TrialRuns {
     const interruptAtMs = performance.now() + (interruptMs || Infinity);
     const runAll = (): void => {
       for (const { data, stamp } of commands) {
-        const draft = new RowBatch({ ...state, view: shared }, this.#silent);
+        const draft = new RowBatch({ ...state, view: shared, version }, this.#silent);
         drafts.push(draft);
         watch?.next("the trial run of a command", interruptAtMs - performance.now());
         // The other entries are the machine's own, and do not come with a client's input.
@@ -151,7 +168,6 @@ export class CommandTrials implements TrialRuns {
       for (const draft of drafts) {
         draft[Symbol.dispose]();
       }
-      view.close();
     }
     if (outcomes.length < drafts.length) {
       outcomes.push(hasFilledHeap ? "memory" : "time");

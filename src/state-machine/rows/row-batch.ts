@@ -117,6 +117,8 @@ export class RowBatch implements Disposable {
       readonly view: KeyValueView;
       readonly ledger: Ledger | null;
       readonly catalog: Catalog;
+      /** The version of the rules in `view`, if the caller has already read it. */
+      readonly version?: number;
     },
     dependencies: RowBatchDependencies,
   ) {
@@ -148,7 +150,7 @@ export class RowBatch implements Disposable {
         this.#readsStoredIndexes && this.#version < dependencies.known ? "ready" : "missing",
     });
     this.#books = ledger && this.#openBooks({ ...ledger });
-    this.#version = readVersion(view);
+    this.#version = state.version ?? readVersion(view);
     this.#isEmpty = () => draft.entries().next().done === true;
     const encode = (key: string, value: unknown): Buffer =>
       this.#encode(value, { kind: "row", key });
