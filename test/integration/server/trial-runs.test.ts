@@ -22,11 +22,8 @@ export default defineStateMachine({
     add: (key, { rows }) => rows.put("n/" + key, [Date.now(), Math.random()]),
     spin: (_input, { rows }) => { rows.put("trace", 1); for (;;) Math.random(); },
     recurse: (_input, { rows }) => { const depth = () => (rows.get("a"), 1 + depth()); return depth(); },
-    words(text) {
-      const words = [];
-      for (let found; (found = WORD.exec(text)); words.push(found[0])) while (found[0] === "stuck");
-      return words;
-    },
+    firstWord: (text) => WORD.exec(text)?.[0],
+    stuck: () => { for (WORD.exec("word ".repeat(100)); ; ); },
     promises: () => { for (const notify = async () => {}; ; ) notify(); },
     objects: () => { for (const days = []; ; ) days.push({ seats: new Array(200).fill(null) }); },
     strings: () => { for (let all = new Map(), at = 0; ; at += 1) all.set("key " + at, at); },
@@ -156,14 +153,11 @@ describe("members with 256 MiB and trial runs", () => {
 
   it("keep what an interrupted trial run leaves in the module from real commands", async () => {
     const session = (await startMembers(1)).client.session();
-    const words = (input: string): Promise<Buffer> =>
-      session.propose(JSON.stringify({ command: "words", input }));
 
-    await expect(words("this gets stuck")).rejects.toThrow("in its trial run");
+    await expect(session.propose('{"command": "stuck"}')).rejects.toThrow("in its trial run");
 
-    expect(String(await words("one two three four five"))).toBe(
-      '["one","two","three","four","five"]',
-    );
+    const word = await session.propose('{"command": "firstWord", "input": "one two three"}');
+    expect(String(word)).toBe('"one"');
   });
 
   it("are asked only once by a client, whose session goes on", async () => {
