@@ -170,7 +170,7 @@ describe("a member with 256 MiB and a definition", () => {
 
     const others = outcomes.filter(({ length }) => length !== 4 * MIB);
     expect(others.filter((text) => !text.startsWith("FAILED_PRECONDITION done"))).toEqual([]);
-    // A stalled client may lose all of those results, but the next one finds room again.
+    expect(others.length).toBeLessThan(40);
     expect(await run("text", 4 * MIB - 2)).toHaveLength(4 * MIB);
   });
 
