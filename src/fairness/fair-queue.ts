@@ -86,6 +86,19 @@ export class FairQueue<Item> {
     return place?.item;
   }
 
+  /** Removes and returns the next `count` items, or all of them if there are fewer. */
+  shiftUpTo(count: number): Item[] {
+    const items: Item[] = [];
+    while (items.length < count) {
+      const item = this.shift();
+      if (item === undefined) {
+        break;
+      }
+      items.push(item);
+    }
+    return items;
+  }
+
   /** Removes and returns an owner's oldest item, whichever owner is next. */
   shiftOf(owner: LineOwner): Item | undefined {
     const place = this.#lines.get(owner.id)?.first;

@@ -81,14 +81,7 @@ export class QueryRounds {
   }
 
   #runRound(): void {
-    const taken = [...this.#next];
-    while (taken.length < this.#width) {
-      const one = this.#waiting.shift();
-      if (one === undefined) {
-        break;
-      }
-      taken.push(one);
-    }
+    const taken = [...this.#next, ...this.#waiting.shiftUpTo(this.#width - this.#next.length)];
     const ready = taken.filter(({ job: { signal, roomIn, party }, settle }) => {
       const mayRun = !signal.aborted && (roomIn?.roomFor(party) ?? 1) >= 1;
       if (!mayRun) {

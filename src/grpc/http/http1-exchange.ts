@@ -60,7 +60,7 @@ export class Http1Exchange implements HttpExchange {
     for (const event of events) {
       request.on(event, ring);
     }
-    // Once a request is answered, Node.js no longer tells it that its connection has closed.
+    // Node.js does not tell an answered request that its connection has closed.
     socket.on("close", ring);
     try {
       while (!request.readableEnded) {

@@ -18,7 +18,7 @@ const ROUND_MS = 10;
 const ROUND_COMMANDS = 64;
 /**
  * A round costs as much as several trial runs. While commands overlap, each round first waits this
- * long for more of them. A lone client never waits.
+ * long for more of them. After a round with one command, the next does not wait.
  */
 const GATHER_MS = 5;
 /**
@@ -112,14 +112,7 @@ export class TrialQueue implements TrialPort {
   }
 
   #runRound(nowMs: number): void {
-    const taken = [...this.#next];
-    while (taken.length < this.#width) {
-      const one = this.#waiting.shift();
-      if (one === undefined) {
-        break;
-      }
-      taken.push(one);
-    }
+    const taken = [...this.#next, ...this.#waiting.shiftUpTo(this.#width - this.#next.length)];
     const ready = taken.filter(({ deadlineMs, signal, reject }) => {
       const isOver = nowMs >= deadlineMs || signal?.aborted === true;
       if (isOver) {

@@ -37,10 +37,10 @@ const TIMEOUT_MS = { min: 10, max: 30_000 };
 const CPU_SHARE = 0.8;
 const ATTEMPTS_MAX = 10;
 /**
- * A trial run begins below these arguments, which take about 40 % of the stack. A member that has
- * not optimized the command's code yet needs more stack for the same recursion.
+ * A trial run begins below this many arguments, which take about 40 % of the stack. A member that
+ * has not optimized the command's code yet needs more stack for the same recursion.
  */
-const STACK_FILLER: readonly number[] = Array.from({ length: 48 * 1024 }, () => 0);
+const STACK_FILLER_LENGTH = 48 * 1024;
 /** Each promise of a command is kept, and gets a handler afterwards that takes more memory. */
 const PROMISES_MAX = 20_000;
 const PASSED: TrialVerdict = { kind: "passed" };
@@ -83,6 +83,7 @@ export class CommandTrials implements TrialRuns {
     TrialCommand,
     { readonly count: number; readonly cpuMs: number }
   >();
+  readonly #stackFiller: readonly number[] = Array.from({ length: STACK_FILLER_LENGTH }, () => 0);
   #endMs = Infinity;
   #isLate = false;
 
@@ -150,7 +151,7 @@ export class CommandTrials implements TrialRuns {
     try {
       watch?.begin();
       const run = (): void => {
-        runInterruptibly(() => Reflect.apply(runAll, undefined, STACK_FILLER), interruptMs);
+        runInterruptibly(() => Reflect.apply(runAll, undefined, this.#stackFiller), interruptMs);
         watch?.next("", Infinity);
       };
       withoutStrayPromises(

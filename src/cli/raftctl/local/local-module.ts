@@ -110,7 +110,7 @@ export async function machinesOf(
 }
 
 /**
- * Returns the indexes that the module no longer has, and a warning if it changes one unsafely.
+ * Returns the stored indexes that the module lacks, and a warning if it changes one unsafely.
  *
  * @throws CliError if the module cannot be loaded, or does not fit the rules in force.
  */
