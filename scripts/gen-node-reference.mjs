@@ -171,6 +171,7 @@ async function metricsPage() {
     leaseCount: nothing,
     revisions: () => undefined,
     watchCounts: () => null,
+    expiringClients: { earliestExpiryMs: () => null, list: () => [] },
     version: "",
   });
   register(IntegrityMetrics, { figures: () => ({ repairedValues: 0, scrubOverdueSeconds: 0 }) });

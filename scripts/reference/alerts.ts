@@ -244,6 +244,17 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "[Renew the certificate](../operating/security.md#a-certificate-expires). If the operator issues it, check that [the operator works](../operating/troubleshooting.md#the-operator-does-not-work).",
       ],
     },
+    RaftClientCertificateExpires: {
+      when: "a client has connected with a certificate that expires within 14 days, or within a sixth of its lifetime if that is shorter, and it is still connected or was so within the last 15 minutes",
+      numbers: "15m",
+      meaning:
+        "The client has not loaded a newer certificate, and cannot connect once this one has expired. The label `user` is the certificate's common name, and `address` is the client's IP address as the members see it. The alert [stays quiet for clients that reload a renewed Secret](../using/users.md#the-warning-before-a-certificate-expires).",
+      steps: [
+        "Find the user with `kubectl get raftusers --all-namespaces`. If its `status.certificateExpiresAt` is close too, the operator has not renewed the Secret, so check that the user is ready and [the operator works](../operating/troubleshooting.md#the-operator-does-not-work). If you have issued the certificate yourself, issue a new one.",
+        "If the client has a copy of the files, as with [kubeadm](../using/platforms.md#renew-the-copied-certificate), k3s or a mirror, copy them again.",
+        "Restart the client, so that it connects with the new certificate. The alert ends about 15 minutes later.",
+      ],
+    },
     RaftCertificateNotRenewed: {
       when: "the condition `Encrypted` has the reason `CertificateExpires` or `CertificateProblem`",
       meaning: "A certificate should have been renewed by now, or cannot be used.",

@@ -11,6 +11,7 @@ const CLOSED_AT_ONCE_MAX = 100;
 const OLD_TOKEN = "the admin token was rotated: open the stream again with a new token";
 const OLD_CA =
   "the CA of the client's certificate was rotated: connect again with a new certificate";
+const OLD_CERTIFICATE = "the client's certificate expires soon: connect again with the current one";
 
 /** Tells a port which tokens the latest rotation of the admin token has made invalid. */
 export interface RetiredTokens {
@@ -21,7 +22,7 @@ export interface RetiredTokens {
 
 interface Dependencies {
   readonly clock: Clock;
-  readonly entrance?: Pick<Entrance, "takeDistrusted">;
+  readonly entrance?: Pick<Entrance, "takeDistrusted" | "takeExpiring">;
   readonly retiredTokens?: RetiredTokens;
   readonly streams: Iterable<StreamCall>;
   /** Tells a client to reconnect, and closes its connection when its calls have had their time. */
@@ -31,7 +32,8 @@ interface Dependencies {
 /**
  * Ends the streams and connections whose credentials a rotation has retired, until the result is
  * disposed of. Tokens are only checked when a call begins, and certificates when a connection
- * begins, so whoever holds a leaked credential could otherwise stay for ever.
+ * begins, so whoever holds a leaked credential could otherwise stay for ever. A connection whose
+ * certificate comes close to its expiry is ended too, which shows whether its client has a new one.
  */
 export function expelRetired(dependencies: Dependencies): Disposable {
   const { clock, entrance, retiredTokens, streams, dismiss } = dependencies;
@@ -39,6 +41,9 @@ export function expelRetired(dependencies: Dependencies): Disposable {
   return clock.every(CHECK_INTERVAL_MS, () => {
     for (const socket of entrance?.takeDistrusted(CLOSED_AT_ONCE_MAX) ?? []) {
       dismiss(socket, OLD_CA);
+    }
+    for (const socket of entrance?.takeExpiring(CLOSED_AT_ONCE_MAX) ?? []) {
+      dismiss(socket, OLD_CERTIFICATE);
     }
     const version = retiredTokens?.version();
     if (retiredTokens === undefined || version === checked) {

@@ -2,9 +2,10 @@ import type { Counter, Registry } from "prom-client";
 import { MetricSet } from "../utils/metric-set.ts";
 import type { StorageSpace } from "../storage/types.ts";
 import type { Refusal } from "../fairness/fair-budget.ts";
+import type { ExpiringClients } from "../tls/expiring-clients.ts";
 import { registerLogMetrics } from "../utils/log-metrics.ts";
 
-/** The Prometheus metrics about the process's storage, keys, certificate and Node.js runtime. */
+/** The Prometheus metrics about the process's storage, keys, certificates and Node.js runtime. */
 export class ProcessMetrics {
   readonly #rangesRefused: Counter<"reason">;
   #rangeBytes = 0;
@@ -32,6 +33,7 @@ export class ProcessMetrics {
      * Returns when the certificate expires, in milliseconds since 1970, or undefined without one.
      */
     readonly certificateExpiresAtMs?: () => number | undefined;
+    readonly expiringClients: Pick<ExpiringClients, "earliestExpiryMs" | "list">;
     readonly version: string;
   }) {
     const { registry, storageUsage, storageSpace, leaseCount, revisions, watchCounts } =
@@ -52,6 +54,26 @@ export class ProcessMetrics {
       "raft_tls_certificate_expiry_timestamp_seconds",
       "When this member's certificate expires, in seconds since 1970; 0 if it has none",
       () => (dependencies.certificateExpiresAtMs?.() ?? 0) / 1000,
+    );
+    const { expiringClients } = dependencies;
+    metrics.readGauge(
+      "raft_tls_client_certificate_expiry_timestamp_seconds",
+      "The earliest expiry among the certificates of connected clients, in seconds since 1970; missing if no client has shown one",
+      () => {
+        const expiryMs = expiringClients.earliestExpiryMs();
+        return expiryMs === null ? null : expiryMs / 1000;
+      },
+    );
+    metrics.readGauge(
+      "raft_tls_expiring_client_timestamp_seconds",
+      "When the certificate of a client expires, in seconds since 1970; only for clients that have connected with a certificate close to its expiry, and for at most 100 of them",
+      {
+        labels: ["user", "address"],
+        read: () =>
+          expiringClients
+            .list()
+            .map(({ user, address, expiresAtMs }) => [{ user, address }, expiresAtMs / 1000]),
+      },
     );
     metrics.readGauge(
       "rocksdb_disk_bytes",

@@ -43,7 +43,7 @@ export function createProcessMetrics(dependencies: {
   readonly storage: Storage;
   readonly kv: () => KvStateMachine | null;
   readonly hasDiverged: () => boolean;
-  readonly tls: Pick<NodeTls, "status">;
+  readonly tls: Pick<NodeTls, "status" | "expiringClients">;
   readonly watchHubs: WatchHubs;
   readonly version: string;
 }): ProcessMetrics {
@@ -58,6 +58,7 @@ export function createProcessMetrics(dependencies: {
       CORRUPT: hasDiverged(),
     }),
     certificateExpiresAtMs: () => tls.status().credentials?.expiresAtMs,
+    expiringClients: tls.expiringClients,
     leaseCount: () => kv()?.leases().size,
     revisions: () => {
       const machine = kv();

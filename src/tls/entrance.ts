@@ -5,6 +5,7 @@ import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
 import { errorCode } from "../utils/thrown.ts";
 import { type Credentials, UNKNOWN_AUTHORITIES } from "./certificate-folder.ts";
+import type { ExpiringClients } from "./expiring-clients.ts";
 import { type Authorities, identify } from "./identity.ts";
 import { opensslReason } from "./openssl-reason.ts";
 import { readCertificates } from "./pem.ts";
@@ -54,6 +55,8 @@ export interface EntranceDependencies {
   readonly memberHosts: () => readonly string[];
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Watches the certificates of the port's connections. Only the client port has it. */
+  readonly expiringClients: Pick<ExpiringClients, "add" | "takeDue"> | null;
   /** Called for each refused connection. */
   readonly onRefused: () => void;
 }
@@ -136,6 +139,14 @@ export class Entrance {
   takeDistrusted(countMax: number): readonly Socket[] {
     this.#compareSigners();
     return this.#signed.takeDistrusted(countMax);
+  }
+
+  /**
+   * Returns open connections whose certificate has come close to its expiry since they began. The
+   * caller must close them, because each is returned only once.
+   */
+  takeExpiring(countMax: number): readonly Socket[] {
+    return this.#dependencies.expiringClients?.takeDue(countMax) ?? [];
   }
 
   countDistrusted(): number {
@@ -257,15 +268,16 @@ export class Entrance {
     const handshake = this.#shaking.get(peer);
     this.#shaking.delete(peer);
     socket.on("error", () => socket.destroy());
-    const { identity, signers } = identify(socket, {
+    const { identity, signers, shown } = identify(socket, {
       memberHosts: this.#dependencies.memberHosts(),
       ...authorities,
     });
     if (handshake === undefined) {
       socket.destroy();
     } else if (this.#judge(socket, { kind: "tls", identity })) {
-      if (identity.kind === "member" || identity.kind === "client") {
+      if (shown !== null) {
         this.#signed.add(socket, signers);
+        this.#dependencies.expiringClients?.add(socket, shown);
       }
       handshake.admitted(socket, identity);
     }

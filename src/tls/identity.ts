@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
 import { isForOneOf } from "./certificate-hosts.ts";
 import { findChainProblem } from "./chain.ts";
+import type { ShownCertificate } from "./expiring-clients.ts";
 import { type Certificate, describeCertificate } from "./pem.ts";
 import type { Identity } from "./policy.ts";
 
@@ -29,6 +30,8 @@ interface Peer {
   readonly identity: Identity;
   /** The trusted CAs that have signed the peer's certificate, directly or through other CAs. */
   readonly signers: readonly Certificate[];
+  /** The peer's certificate, or null if it has shown no valid one. */
+  readonly shown: ShownCertificate | null;
 }
 
 /**
@@ -44,7 +47,7 @@ export function identify(
 ): Peer {
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) {
-    return { identity: { kind: "none" }, signers: [] };
+    return { identity: { kind: "none" }, signers: [], shown: null };
   }
   if (!socket.authorized) {
     // Node.js's types declare an Error here, but the value is OpenSSL's error code.
@@ -64,21 +67,26 @@ export function identify(
       return invalid(OTHER_CA);
     }
   }
+  const shown = {
+    name: commonNameOf(leaf),
+    notBeforeMs: Date.parse(certificate.validFrom),
+    notAfterMs: Date.parse(certificate.validTo),
+  };
   const isOnlyForClients = ofClients.some(({ fingerprint }) => !shared.has(fingerprint));
   if (!isOnlyForClients && isForOneOf(certificate, trust.memberHosts)) {
-    return { identity: { kind: "member" }, signers: ofMembers };
+    return { identity: { kind: "member" }, signers: ofMembers, shown };
   }
-  const notBeforeSeconds = Date.parse(certificate.validFrom) / 1000;
   return ofClients.length > 0
     ? {
-        identity: { kind: "client", name: commonNameOf(leaf), notBeforeSeconds },
+        identity: { kind: "client", name: shown.name, notBeforeSeconds: shown.notBeforeMs / 1000 },
         signers: ofClients,
+        shown,
       }
     : invalid("the certificate is for a name that no member of this cluster has");
 }
 
 function invalid(problem: string): Peer {
-  return { identity: { kind: "invalid", problem }, signers: [] };
+  return { identity: { kind: "invalid", problem }, signers: [], shown: null };
 }
 
 function leadsTo(chain: readonly Certificate[], authority: Certificate): boolean {

@@ -4,6 +4,7 @@ import type { Logger } from "../utils/logger.ts";
 import { errorText } from "../utils/thrown.ts";
 import { CertificateFolder, type Credentials } from "./certificate-folder.ts";
 import { Entrance, type EntranceOptions } from "./entrance.ts";
+import { ExpiringClients } from "./expiring-clients.ts";
 import type { PeerMode, TlsPolicy } from "./policy.ts";
 import type { OutgoingSecurity } from "./secure-socket.ts";
 import { readStoredPolicy, storePolicy } from "./stored-policy.ts";
@@ -52,6 +53,7 @@ export interface NodeTlsStatus {
  * a certificate.
  */
 export class NodeTls {
+  readonly expiringClients: ExpiringClients;
   readonly #dataDir: string;
   readonly #folder: CertificateFolder | null;
   readonly #dependencies: NodeTlsDependencies;
@@ -75,6 +77,7 @@ export class NodeTls {
     const { certificateDir: path, dataDir } = options;
     this.#dataDir = dataDir;
     this.#dependencies = dependencies;
+    this.expiringClients = new ExpiringClients(dependencies);
     this.#folder = path === null ? null : new CertificateFolder({ path }, dependencies);
     this.#fixedPeerMode = options.peerMode ?? null;
     this.#stored = readStoredPolicy(dataDir);
@@ -178,6 +181,7 @@ export class NodeTls {
       ...dependencies,
       credentials: () => this.#credentials,
       policy: () => this.#policy,
+      expiringClients: options.port === "client" ? this.expiringClients : null,
     });
     this.#entrances.add(entrance);
     return entrance;

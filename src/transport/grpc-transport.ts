@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
 import type { NodeId } from "../raft/index.ts";
 import type { Clock } from "../utils/clock.ts";
+import { withoutIpv6Prefix } from "../utils/host-port.ts";
 import type { Logger } from "../utils/logger.ts";
 import { endChunks } from "./chunks.ts";
 import { checkHello, type Hello, type HelloPolicy, type VersionRange } from "./hello.ts";
@@ -616,8 +617,6 @@ export class GrpcTransport implements Transport {
  * because the connection is gone.
  */
 function hostOf(peer: string): string | null {
-  // Strip the prefix `::ffff:`, with which IPv4 clients appear on a port that listens for both IPv4
-  // and IPv6.
-  const host = peer.slice(0, Math.max(0, peer.lastIndexOf(":"))).replace(/^::ffff:(?=\d+\.)/, "");
+  const host = withoutIpv6Prefix(peer.slice(0, Math.max(0, peer.lastIndexOf(":"))));
   return isIP(host) === 0 ? null : host;
 }

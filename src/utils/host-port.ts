@@ -16,3 +16,8 @@ export function parseHostPort(text: string): HostPort | null {
 export function formatHostPort({ host, port }: HostPort): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
+
+/** Strips the `::ffff:` with which IPv4 clients appear on a port that also listens for IPv6. */
+export function withoutIpv6Prefix(address: string): string {
+  return address.replace(/^::ffff:(?=\d+\.)/, "");
+}

@@ -70,6 +70,12 @@ export class TestCa {
     return await issueLeaf(this.#pair, { commonName, names: null, nowMs: Date.now() });
   }
 
+  /** Issues a client's certificate of 90 days that expires at the given time. */
+  async issueUntil(commonName: string, expiresAtMs: number): Promise<KeyPair> {
+    const nowMs = expiresAtMs - 90 * DAY_MS;
+    return await issueLeaf(this.#pair, { commonName, names: null, nowMs });
+  }
+
   /** One that ended yesterday. */
   async issueExpired(): Promise<KeyPair> {
     return await issueLeaf(this.#pair, {

@@ -181,6 +181,22 @@ groups:
             {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}` says why. Renew the
             Secret of spec.tls.secretName, or repair the issuer or the operator.
           runbook_url: docs/reference/alerts.md#raftcertificateexpired
+      - alert: RaftClientCertificateExpires
+        # Members report only the clients that have no newer certificate. The window keeps the
+        # alert firing for a client that connects only for a moment.
+        expr: min by (namespace, raftcluster, user, address) (min_over_time(raft_tls_expiring_client_timestamp_seconds[15m]))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A client's certificate expires soon
+          description: >-
+            The client at {{ $labels.address }} connects to RaftCluster
+            {{ $labels.namespace }}/{{ $labels.raftcluster }} with a certificate for
+            {{ $labels.user }} that expires at {{ $value | humanizeTimestamp }}. After that, it
+            cannot connect. If its files are a copy of a Secret, copy them again. Then restart the
+            client.
+          runbook_url: docs/reference/alerts.md#raftclientcertificateexpires
   - name: raft-operator
     rules:
       - alert: RaftClusterStalled

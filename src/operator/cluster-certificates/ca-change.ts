@@ -4,7 +4,7 @@ import { activeRotation } from "../crd/rotation.ts";
 import type { StoredCertificates } from "./certificate-store.ts";
 import { whyNotUsable } from "./inspect.ts";
 import { LAST_RESORT, ROTATION_CONTINUES } from "./lifetimes.ts";
-import { isPast, thresholdMs } from "./validity.ts";
+import { isPast, thresholdMs } from "../../tls/expiry.ts";
 
 /** A CA was lost or replaced without a rotation. Its certificates work until one has revoked it. */
 export interface CaChange {

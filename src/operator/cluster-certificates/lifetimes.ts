@@ -1,5 +1,6 @@
+import { DAY_MS, type Threshold } from "../../tls/expiry.ts";
+
 const MINUTE_MS = 60_000;
-export const DAY_MS: number = 24 * 60 * MINUTE_MS;
 const YEAR_MS = 365 * DAY_MS;
 
 /**
@@ -24,22 +25,6 @@ export const LEAF_RENEWED_AT_PART: number = 1 / 3;
  */
 export const USER_LEAF_AGE_MAX_MS: number = 60 * DAY_MS;
 
-/**
- * Defines when a certificate counts as close to expiry: when it has less than `leftMs` left, or
- * less than the fraction `part` of its lifetime if that is shorter. The fraction is for short-lived
- * certificates, which would otherwise always count.
- */
-export interface Threshold {
-  readonly leftMs: number;
-  readonly part: number;
-}
-
-/**
- * How close to its expiry a certificate must be for the operator to warn: 14 days, or a sixth of
- * its lifetime if that is shorter. Automatic renewal would have replaced it long before, so the
- * user has to act.
- */
-export const WARNING: Threshold = { leftMs: 14 * DAY_MS, part: 1 / 6 };
 /**
  * A certificate rotation normally waits for unreachable members. It stops waiting once the current
  * certificate has only one day left, or a twentieth of its lifetime if that is shorter, because

@@ -4,7 +4,8 @@ import { whyNotUsable, readField, withoutThose, type CertificateFiles } from "./
 import type { KeyPair } from "./issue.ts";
 import { LAST_RESORT } from "./lifetimes.ts";
 import { readCertificates, writeCertificates, type Certificate } from "../../tls/pem.ts";
-import { isPast, renewalTimeMs } from "./validity.ts";
+import { isPast } from "../../tls/expiry.ts";
+import { renewalTimeMs } from "./validity.ts";
 
 export interface DesiredCertificates {
   /** The CAs that members should trust once the certificate rotation is complete, in PEM. */

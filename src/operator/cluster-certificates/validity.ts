@@ -1,13 +1,7 @@
 import { timeText } from "../../tls/chain.ts";
-import {
-  CA_RENEWED_BEFORE_MS,
-  LEAF_RENEWED_AT_PART,
-  WARNING,
-  type Threshold,
-} from "./lifetimes.ts";
+import { isPast, type Validity, WARNING } from "../../tls/expiry.ts";
 import type { Certificate } from "../../tls/pem.ts";
-
-type Validity = Pick<Certificate, "notBeforeMs" | "notAfterMs">;
+import { CA_RENEWED_BEFORE_MS, LEAF_RENEWED_AT_PART } from "./lifetimes.ts";
 
 export function renewalTimeMs({ notBeforeMs, notAfterMs }: Validity): number {
   return notAfterMs - (notAfterMs - notBeforeMs) * LEAF_RENEWED_AT_PART;
@@ -29,16 +23,4 @@ export function expiryWarning(certificate: Certificate, nowMs: number): string |
   }
   const verb = notAfterMs <= nowMs ? "expired" : "expires";
   return `the certificate ${subject} ${verb} at ${timeText(notAfterMs)} and has not been renewed`;
-}
-
-export function isPast(certificate: Validity, threshold: Threshold, nowMs: number): boolean {
-  return certificate.notAfterMs - nowMs < thresholdMs(certificate, threshold);
-}
-
-/** Returns how long before its expiry a certificate reaches the threshold. */
-export function thresholdMs(
-  { notBeforeMs, notAfterMs }: Validity,
-  { leftMs, part }: Threshold,
-): number {
-  return Math.min(leftMs, (notAfterMs - notBeforeMs) * part);
 }

@@ -1,12 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { credentialsOf } from "../../tls/certificate-folder.ts";
+import { DAY_MS } from "../../tls/expiry.ts";
 import { type Certificate, readCertificates } from "../../tls/pem.ts";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import { issueLeaf, type KeyPair } from "../cluster-certificates/issue.ts";
 import {
   BACKDATED_MS,
-  DAY_MS,
   LEAF_LIFE_MS,
   USER_LEAF_AGE_MAX_MS,
 } from "../cluster-certificates/lifetimes.ts";

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { describeInvisibleEnds } from "../../utils/invisible-ends.ts";
-import { DAY_MS, WARNING } from "../cluster-certificates/lifetimes.ts";
+import { DAY_MS, WARNING } from "../../tls/expiry.ts";
 import { FINALIZER } from "../crd/api-types.ts";
 import { COPY_WAIT_TEXT, mayBeIncomplete, originalOf } from "../crd/record.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";

@@ -1,5 +1,6 @@
 import { rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { DAY_MS } from "../../../src/tls/expiry.ts";
 import { raft } from "../../../src/gen/proto.js";
 import {
   RaftCluster,
@@ -7,6 +8,7 @@ import {
   USUAL_ELECTIONS,
 } from "../../support/raft-cluster.ts";
 import { putKey } from "../../support/raft-node-process.ts";
+import { SecretClient } from "../../support/secret-client.ts";
 import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
 import type { Scene } from "./scene.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
@@ -136,6 +138,34 @@ export const OTHER_FAULTS: readonly Fault[] = [
       await using _closing = closing(scene, "old", old);
       await scene.follow("old", old);
       await scene.expectAlerts("old", { ours: ["RaftCertificateExpired"] });
+      await rm(folder, { recursive: true });
+    },
+  },
+  {
+    name: "a client's certificate expires next week",
+    run: async (scene) => {
+      const folder = await createTempFolder("raft-alerts-");
+      const [members, clients] = [await TestCa.create("members"), await TestCa.create("clients")];
+      const pair = await members.issue();
+      const tls = join(folder, "tls");
+      await writeCertificates(tls, { pair, trusted: [members], clientAuthorities: [clients] });
+      const cluster = await RaftCluster.bootstrap({ args: [`--tls-dir=${tls}`] });
+      await using _closing = closing(scene, "copied", cluster);
+      await scene.follow("copied", cluster);
+      const connect = async (leftDays: number): Promise<SecretClient> => {
+        const copy = await clients.issueUntil("team/a", Date.now() + leftDays * DAY_MS);
+        const client = new SecretClient(cluster.node(1).addresses.client, {
+          "ca.crt": members.certificate,
+          "tls.crt": copy.certificate,
+          "tls.key": copy.key,
+        });
+        await client.keys();
+        return client;
+      };
+      using _renewed = await connect(30);
+      await scene.expectAlerts("copied");
+      using _copied = await connect(7);
+      await scene.expectAlerts("copied", { ours: ["RaftClientCertificateExpires"] });
       await rm(folder, { recursive: true });
     },
   },

@@ -252,3 +252,17 @@ tests:
         exp_samples:
           - *claim
           - { labels: '{raftcluster="crowded"}', value: 1 }
+  - name: a client with an expiring certificate connects to one member for a moment
+    interval: 1m
+    input_series:
+      - series: raft_tls_expiring_client_timestamp_seconds{namespace="databases", raftcluster="shared", pod="shared-1", user="team/a", address="10.0.0.7"}
+        values: _x10 604800 604800 stale
+      # A long connection of a client whose Secret has been renewed.
+      - series: raft_tls_client_certificate_expiry_timestamp_seconds{namespace="databases", raftcluster="renewed", pod="renewed-0"}
+        values: 604800+0x40
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="RaftClientCertificateExpires", alertstate="firing"}', eval_time: 14m, exp_samples: [] }
+      - expr: count by (raftcluster, user, address) (ALERTS{alertname="RaftClientCertificateExpires", alertstate="firing"})
+        eval_time: 16m
+        exp_samples: [{ labels: '{raftcluster="shared", user="team/a", address="10.0.0.7"}', value: 1 }]
+      - { expr: 'ALERTS{alertname="RaftClientCertificateExpires"}', eval_time: 28m, exp_samples: [] }

@@ -40,6 +40,7 @@ async function kindOf(folder: CertificateFolder, ca: TestCa, pair: KeyPair): Pro
       memberHosts: () => ["127.0.0.1"],
       clock: new ManualClock(),
       logger: SILENT_LOGGER,
+      expiringClients: null,
       onRefused: vi.fn(),
     },
   );

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { DAY_MS } from "../../../../src/operator/cluster-certificates/lifetimes.ts";
+import { DAY_MS } from "../../../../src/tls/expiry.ts";
 import { CLIENT_PORT, HTTP_PORT, podName } from "../../../../src/operator/crd/names.ts";
 import { textAt } from "../../../../src/utils/json.ts";
 import { pageText } from "../../../support/fetch-page.ts";

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { createCa, issueLeaf } from "../../../../src/operator/cluster-certificates/issue.ts";
-import { DAY_MS } from "../../../../src/operator/cluster-certificates/lifetimes.ts";
+import { DAY_MS } from "../../../../src/tls/expiry.ts";
 import { credentialsRotatedVerdict } from "../../../../src/operator/verdicts/credentials-rotated.ts";
 import { readCertificates } from "../../../../src/tls/pem.ts";
 import { RotationWorld } from "./rotation-world.ts";

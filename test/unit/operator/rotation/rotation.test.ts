@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { wishOf } from "../../../../src/cli/raftctl/rotate/next-request.ts";
-import { DAY_MS } from "../../../../src/operator/cluster-certificates/lifetimes.ts";
+import { DAY_MS } from "../../../../src/tls/expiry.ts";
 import { isRotating, ROTATE } from "../../../../src/operator/crd/rotation.ts";
 import { credentialsRotatedVerdict } from "../../../../src/operator/verdicts/credentials-rotated.ts";
 import { Random } from "../../../support/random.ts";
