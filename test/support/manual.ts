@@ -46,6 +46,8 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   "raftmirror/vc1": "the same",
   "promote vc1": "the same",
   "delete raftmirror vc1": "the same",
+  "mkdir -p raft": "needs a tenant; the scenarios of kubeadm have one, and run these commands",
+  "kubeadm init": "would take over the machine; a scenario runs its preflight check and a phase",
   "vcluster create": "needs vCluster's images; a scenario runs API servers with the same Secret",
   "kind: DataStore": "needs Kamaji; test/integration/operator/raft-users.test.ts signs as it does",
   "docker push": "no registry belongs to the tests; the image is built and loaded without one",

@@ -21,6 +21,7 @@ import { FULL_SAMPLE } from "./scenarios/full-sample.ts";
 import { GITOPS_PAGE } from "./scenarios/gitops-page.ts";
 import { IDENTITY } from "./scenarios/identity.ts";
 import { INSTALL_BY_HELM } from "./scenarios/install-by-helm.ts";
+import { KUBEADM_MIGRATION, KUBEADM_NEW } from "./scenarios/kubeadm.ts";
 import { INSTALL_BY_MANIFEST } from "./scenarios/install-by-manifest.ts";
 import { INSTALL_PAGES } from "./scenarios/install-pages.ts";
 import { JOB_QUEUE } from "./scenarios/job-queue.ts";
@@ -151,6 +152,8 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
   access: [TLS, USERS, TENANTS, TENANT_REVOCATION, CREDENTIAL_ROTATION, TENANT_BACKUPS],
   mirrors: [
     MIRROR_MIGRATION,
+    KUBEADM_NEW,
+    KUBEADM_MIGRATION,
     MIRROR_STANDBY,
     MIRROR_OUTAGE,
     MIRROR_TENANT,
