@@ -245,7 +245,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       ],
     },
     RaftClientCertificateExpires: {
-      when: "a client has connected with a certificate that expires within 14 days, or within a sixth of its lifetime if that is shorter, and it is still connected or was so within the last 15 minutes",
+      when: "a client has connected with a certificate that expires within 14 days, or within a sixth of its lifetime if that is shorter, and it is still connected or was so within the last 15 minutes. Certificates that are valid for less than a week do not count",
       numbers: "15m",
       meaning:
         "The client has not loaded a newer certificate, and cannot connect once this one has expired. The label `user` is the certificate's common name, and `address` is the client's IP address as the members see it. The alert [stays quiet for clients that reload a renewed Secret](../using/users.md#the-warning-before-a-certificate-expires).",

@@ -207,6 +207,16 @@ export class CallServer {
     }
   }
 
+  /** Ends a connection's bidirectional streams, such as watches, which never end by themselves. */
+  endBidiStreams(connection: CallerConnection, error: RpcError): void {
+    for (const call of [...this.#streams].filter((one) => one.connection === connection)) {
+      const route = this.#routes.get(call.path);
+      if (route?.kind === "stream" && (route.method.shape ?? "bidi_stream") === "bidi_stream") {
+        call.giveUp(error);
+      }
+    }
+  }
+
   receive(stream: ResponseStream, request: IncomingRequest): void {
     const { headers } = request;
     if (headers.get("content-type")?.startsWith("application/grpc") !== true) {

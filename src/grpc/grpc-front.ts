@@ -30,6 +30,7 @@ import type { Identity } from "../tls/policy.ts";
 import { expelRetired, type RetiredTokens } from "./retired-credentials.ts";
 import { type Revocations, RevokedConnections } from "./revoked-connections.ts";
 import type { RpcService } from "./rpc.ts";
+import { RPC_CODE, RpcError } from "./rpc-error.ts";
 import { UnprovenConnections } from "./unproven-connections.ts";
 import { UnreadLimit } from "./unread-limit.ts";
 
@@ -38,6 +39,8 @@ import { UnreadLimit } from "./unread-limit.ts";
  * is slightly too large still reaches the service, which refuses it with etcd's error.
  */
 const MESSAGE_OVERHEAD_BYTES = 512 * 1024;
+/** How long the calls on a released connection may continue. A live query never ends by itself. */
+const RELEASE_MS = 3_600_000;
 const KEEPALIVE_MS = 60_000;
 /**
  * Keepalive checks are rounded up to a multiple of this time. Each distinct deadline wakes the
@@ -225,6 +228,7 @@ export class GrpcFront {
       ...dependencies,
       streams: this.#calls.streams,
       dismiss: (socket, sentence) => this.#retire(socket, sentence),
+      release: (socket, sentence) => this.#release(socket, sentence),
     });
     this.#http1 =
       dependencies.http === undefined
@@ -349,8 +353,28 @@ export class GrpcFront {
 
   /** Dismisses a client that may be legitimate, so its running requests get their full time. */
   #retire(socket: Socket, sentence: string): void {
-    this.#tlsClients.get(socket)?.http2?.drain(sentence);
+    this.#askToReconnect(socket, sentence);
     this.#timers.after(this.#options.requestTimeoutMs, () => socket.destroy());
+  }
+
+  /** Dismisses a legitimate client, whose long calls, such as a snapshot, may still finish. */
+  #release(socket: Socket, sentence: string): void {
+    this.#askToReconnect(socket, sentence);
+    const connection = this.#tlsClients.get(socket)?.connection;
+    this.#timers.after(this.#options.requestTimeoutMs, () => {
+      this.#http1?.closeIfIdle(socket);
+      if (connection !== undefined) {
+        // etcd's clients resume a watch after UNAVAILABLE, and give it up after other codes.
+        this.#calls.endBidiStreams(connection, new RpcError(RPC_CODE.UNAVAILABLE, sentence));
+      }
+    });
+    const limit = this.#timers.after(RELEASE_MS, () => socket.destroy());
+    socket.once("close", () => limit[Symbol.dispose]());
+  }
+
+  #askToReconnect(socket: Socket, sentence: string): void {
+    this.#tlsClients.get(socket)?.http2?.drain(sentence);
+    this.#http1?.dismiss(socket);
   }
 
   #closeWhenRevoked(socket: Socket, client: Client, identity: Identity): void {

@@ -8,6 +8,11 @@ import type { StreamCall } from "./stream-call.ts";
 const CHECK_INTERVAL_MS = 1000;
 /** The most connections that one check closes, because each comes back with a TLS handshake. */
 const CLOSED_AT_ONCE_MAX = 100;
+/**
+ * Expiring certificates are not urgent. A kube-apiserver has a hundred connections, and its requests
+ * would stall if they all reconnected together.
+ */
+const RELEASED_AT_ONCE_MAX = 1;
 const OLD_TOKEN = "the admin token was rotated: open the stream again with a new token";
 const OLD_CA =
   "the CA of the client's certificate was rotated: connect again with a new certificate";
@@ -27,6 +32,8 @@ interface Dependencies {
   readonly streams: Iterable<StreamCall>;
   /** Tells a client to reconnect, and closes its connection when its calls have had their time. */
   readonly dismiss: (socket: Socket, sentence: string) => void;
+  /** Tells a client to reconnect, but lets its long calls finish on the old connection. */
+  readonly release: (socket: Socket, sentence: string) => void;
 }
 
 /**
@@ -36,14 +43,14 @@ interface Dependencies {
  * certificate comes close to its expiry is ended too, which shows whether its client has a new one.
  */
 export function expelRetired(dependencies: Dependencies): Disposable {
-  const { clock, entrance, retiredTokens, streams, dismiss } = dependencies;
+  const { clock, entrance, retiredTokens, streams, dismiss, release } = dependencies;
   let checked = retiredTokens?.version();
   return clock.every(CHECK_INTERVAL_MS, () => {
     for (const socket of entrance?.takeDistrusted(CLOSED_AT_ONCE_MAX) ?? []) {
       dismiss(socket, OLD_CA);
     }
-    for (const socket of entrance?.takeExpiring(CLOSED_AT_ONCE_MAX) ?? []) {
-      dismiss(socket, OLD_CERTIFICATE);
+    for (const socket of entrance?.takeExpiring(RELEASED_AT_ONCE_MAX) ?? []) {
+      release(socket, OLD_CERTIFICATE);
     }
     const version = retiredTokens?.version();
     if (retiredTokens === undefined || version === checked) {

@@ -12,6 +12,7 @@ import { MIB } from "../utils/byte-units.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { onAbort } from "../utils/on-abort.ts";
 import type { ConnectionTraffic } from "./connection-traffic.ts";
+import { RenewingCredentials } from "./renewing-credentials.ts";
 import type { RpcShape } from "./rpc.ts";
 
 /**
@@ -53,6 +54,8 @@ export interface ChannelSecurity {
   readonly hosts?: readonly string[];
   /** If false, the server's certificate is not verified. The default is true. */
   readonly isVerified?: boolean;
+  /** Returns the settings for a channel that reconnects. By default it keeps these. */
+  readonly renew?: () => Promise<ChannelSecurity>;
 }
 
 /** Caches channel credentials for each TLS setting and host, so that connections can be shared. */
@@ -107,7 +110,12 @@ export function openChannel(
   // Choose the server name for the TLS handshake (SNI). It must be a host name, because SNI does
   // not allow IP addresses.
   const serverName = [host, ...(security?.hosts ?? [])].find((one) => isIP(one) === 0);
-  const own = credentialsOf(security, host);
+  const first = credentialsOf(security, host);
+  const renew = security?.renew;
+  const own =
+    renew === undefined
+      ? first
+      : new RenewingCredentials(first, async () => credentialsOf(await renew(), host));
   const target = options.scheme === undefined ? address : `${options.scheme}:${address}`;
   return new Client(target, traffic?.observe(own) ?? own, {
     ...(security === null ? {} : { "grpc.ssl_target_name_override": serverName ?? "localhost" }),

@@ -66,7 +66,7 @@ export class ProcessMetrics {
     );
     metrics.readGauge(
       "raft_tls_expiring_client_timestamp_seconds",
-      "When the certificate of a client expires, in seconds since 1970; only for clients that have connected with a certificate close to its expiry, and for at most 100 of them",
+      "When the certificate of a client expires, in seconds since 1970; only for clients that have connected with a certificate close to its expiry, for at most 100 of them, and for at least two minutes each; user is the certificate's common name, which can be empty",
       {
         labels: ["user", "address"],
         read: () =>

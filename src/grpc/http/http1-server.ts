@@ -52,6 +52,7 @@ export class Http1Server {
   readonly #dependencies: Http1ServerDependencies;
   readonly #server: Server;
   readonly #connections = new Map<Socket, Waiting>();
+  readonly #dismissed = new WeakSet<Socket>();
   #isDraining = false;
 
   constructor(options: Http1ServerOptions, dependencies: Http1ServerDependencies) {
@@ -101,6 +102,17 @@ export class Http1Server {
     this.#server.closeIdleConnections();
   }
 
+  /** Closes one connection after its next response. */
+  dismiss(socket: Socket): void {
+    this.#dismissed.add(socket);
+  }
+
+  closeIfIdle(socket: Socket): void {
+    if (this.#connections.get(socket)?.size === 0) {
+      socket.destroySoon();
+    }
+  }
+
   /** Closes every connection at once. Idempotent. */
   close(): void {
     // Closing the server stops Node.js's periodic check of the timeouts.
@@ -130,7 +142,10 @@ export class Http1Server {
     const exchange = new Http1Exchange(
       {
         isContinueDue,
-        isLast: () => this.#isDraining || this.#dependencies.isDismissing?.() === true,
+        isLast: () =>
+          this.#isDraining ||
+          this.#dismissed.has(socket) ||
+          this.#dependencies.isDismissing?.() === true,
       },
       { request, response },
     );
@@ -143,6 +158,8 @@ export class Http1Server {
         this.#dependencies.serve(next, socket);
       } else if (this.#isDraining) {
         this.#server.closeIdleConnections();
+      } else if (this.#dismissed.has(socket)) {
+        this.closeIfIdle(socket);
       }
     });
     waiting.set(exchange, bytes);

@@ -128,8 +128,13 @@ export class MemberLink {
   async #connect(): Promise<Member> {
     const { side, signal } = this;
     const options = await side.options();
+    const { security = null } = options;
     const connection = await new KvClient({
       ...options,
+      security: security && {
+        ...security,
+        renew: async () => (await side.options()).security ?? security,
+      },
       endpoints: startingAt(side.firstEndpoint, options.endpoints),
       ...(side.isPatient === true && this.#clusterId === null
         ? {}

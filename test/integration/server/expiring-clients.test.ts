@@ -1,62 +1,180 @@
 import { once } from "node:events";
-import { type ClientHttp2Session, connect } from "node:http2";
+import type { IncomingMessage } from "node:http";
+import { type ClientHttp2Session, type ClientHttp2Stream, connect } from "node:http2";
+import { Agent, get } from "node:https";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { buffer } from "node:stream/consumers";
+import { createSecureContext } from "node:tls";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { failureText } from "../../../src/cli/raftctl/connect/failure-texts.ts";
+import { MAINTENANCE, WATCH } from "../../../src/gen/methods.ts";
+import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
+import { MemberLink } from "../../../src/mirror/adapters/member-link.ts";
 import type { KeyPair } from "../../../src/operator/cluster-certificates/issue.ts";
 import { DAY_MS } from "../../../src/tls/expiry.ts";
+import { eventually } from "../../support/eventually.ts";
 import { pageText } from "../../support/fetch-page.ts";
+import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
 
 const WARNING_MS = 14 * DAY_MS;
+const EARLIEST = "raft_tls_client_certificate_expiry_timestamp_seconds";
 
-it("makes a client reconnect, and reports it only if it still has its old certificate", async () => {
+let members: TestCa;
+let clients: TestCa;
+let node: RaftNodeProcess;
+
+beforeAll(async () => {
   const folder = await createNodeFolder();
-  const [members, clients] = [await TestCa.create("members"), await TestCa.create("clients")];
+  [members, clients] = [await TestCa.create("members"), await TestCa.create("clients")];
   const tls = join(folder, "tls");
   const files = { pair: await members.issue(), trusted: [members], clientAuthorities: [clients] };
   await writeCertificates(tls, files);
-  const args = [`--tls-dir=${tls}`];
-  const node = await RaftNodeProcess.start({ folder, peerAddress: "127.0.0.1:2380", args });
-  onTestFinished(() => node.close());
+  // The streams on a released connection end after the request timeout.
+  const args = [`--tls-dir=${tls}`, "--request-timeout-ms=5000"];
+  node = await RaftNodeProcess.start({ folder, peerAddress: "127.0.0.1:2380", args });
   await node.lead();
-  const open = async (pair: KeyPair): Promise<ClientHttp2Session> => {
-    const session = connect(`https://${node.addresses.client}`, tlsOptions(members, pair));
-    onTestFinished(() => session.destroy());
-    await once(session, "remoteSettings");
-    return session;
-  };
-  const series = async (name: string): Promise<readonly string[]> =>
-    (await pageText(`http://${node.addresses.http}/metrics`))
-      .split("\n")
-      .filter((line) => line.startsWith(name))
-      .map((line) => line.slice(name.length));
-  /** The margin grows until even a busy machine connects before the time of the warning. */
-  const openEarly = async (marginMs: number) => {
-    const user = `team/${marginMs}`;
+});
+
+afterAll(() => node.close());
+
+/** Returns the rest of each line of the member's metrics that has this beginning. */
+async function series(beginning: string): Promise<readonly string[]> {
+  return (await pageText(`http://${node.addresses.http}/metrics`))
+    .split("\n")
+    .filter((line) => line.startsWith(beginning))
+    .map((line) => line.slice(beginning.length));
+}
+
+function reportsOf(user: string): Promise<readonly string[]> {
+  return series(`raft_tls_expiring_client_timestamp_seconds{user="${user}"`);
+}
+
+/**
+ * Connects with a certificate shortly before the time of its warning. The margin grows until even a
+ * busy machine manages that.
+ */
+async function connectEarly<Client extends Disposable>(
+  name: string,
+  open: (pair: KeyPair) => Promise<Client>,
+) {
+  for (let marginMs = 1000; ; marginMs *= 2) {
+    const user = `${name}/${marginMs}`;
     const dueMs = Math.ceil((Date.now() + marginMs) / 1000) * 1000;
     const pair = await clients.issueUntil(user, dueMs + WARNING_MS);
-    const session = await open(pair);
-    const isEarly = Date.now() < dueMs;
-    return { user, pair, session, isEarly, seconds: (dueMs + WARNING_MS) / 1000 };
-  };
-  expect(await series("raft_tls_client_certificate_expiry_timestamp_seconds")).toEqual([]);
-  let first = await openEarly(1000);
-  for (let marginMs = 2000; !first.isEarly; marginMs *= 2) {
-    first.session.destroy();
-    first = await openEarly(marginMs);
+    const client = await open(pair);
+    if (Date.now() < dueMs) {
+      onTestFinished(() => client[Symbol.dispose]());
+      return { user, pair, client, seconds: (dueMs + WARNING_MS) / 1000 };
+    }
+    client[Symbol.dispose]();
   }
-  const { user, pair, session, seconds } = first;
-  const reported = `raft_tls_expiring_client_timestamp_seconds{user="${user}"`;
+}
 
-  const [, , reason] = await once(session, "goaway");
-  expect(String(reason)).toMatch(/certificate expires soon/);
-  await open(await clients.issueTo(user));
-  expect(await series(reported)).toEqual([]);
+async function openHttp2(pair: KeyPair, settings = {}) {
+  const options = { ...tlsOptions(members, pair), settings };
+  const session = connect(`https://${node.addresses.client}`, options);
+  const goaway = new Promise((resolve) => {
+    session.once("goaway", (_code, _id, reason) => resolve(String(reason)));
+  });
+  await once(session, "remoteSettings");
+  return { session, goaway, [Symbol.dispose]: () => session.destroy() };
+}
 
-  await open(pair);
-  expect(await series(reported)).toEqual([`,address="127.0.0.1"} ${seconds}`]);
-  expect(await series("raft_tls_client_certificate_expiry_timestamp_seconds")).toEqual([
-    ` ${seconds}`,
-  ]);
+/** Begins a gRPC call, and returns its stream and its final status code. */
+function call(
+  session: ClientHttp2Session,
+  path: string,
+): { readonly stream: ClientHttp2Stream; readonly code: Promise<number> } {
+  const headers = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
+  const stream = session.request(headers);
+  const code = new Promise<number>((resolve) => {
+    const read = (fields: Readonly<Record<string, unknown>>): void => {
+      if ("grpc-status" in fields) {
+        resolve(Number(fields["grpc-status"]));
+      }
+    };
+    stream.on("response", read).on("trailers", read);
+    stream.on("close", () => resolve(Number.NaN));
+  });
+  return { stream, code };
+}
+
+it("makes a client reconnect, and reports it only if it still has its old certificate", async () => {
+  expect(await series(EARLIEST)).toEqual([]);
+  const { user, pair, client, seconds } = await connectEarly("app", openHttp2);
+
+  expect(await client.goaway).toMatch(/certificate expires soon/);
+  using _renewed = await openHttp2(await clients.issueTo(user));
+  expect(await reportsOf(user)).toEqual([]);
+
+  using _unrenewed = await openHttp2(pair);
+  expect(await reportsOf(user)).toEqual([`,address="127.0.0.1"} ${seconds}`]);
+  expect(await series(EARLIEST)).toEqual([` ${seconds}`]);
+});
+
+it("ends a watch so that it can be resumed, and lets a slow snapshot finish", async () => {
+  const { client } = await connectEarly("slow", async (pair) => {
+    // Without a window, the member can send nothing of the snapshot.
+    const opened = await openHttp2(pair, { initialWindowSize: 0 });
+    const watch = call(opened.session, WATCH.Watch.path);
+    const snapshot = call(opened.session, MAINTENANCE.Snapshot.path);
+    snapshot.stream.end(Buffer.alloc(5));
+    await Promise.race([once(snapshot.stream, "response"), snapshot.code]);
+    return { ...opened, watch, snapshot };
+  });
+  const { session, watch, snapshot } = client;
+
+  expect(await watch.code).toBe(RPC_CODE.UNAVAILABLE);
+  session.settings({ initialWindowSize: 65_535 });
+  expect((await buffer(snapshot.stream)).length).toBeGreaterThan(0);
+  expect(await snapshot.code).toBe(RPC_CODE.OK);
+  expect(node.logLines.join("\n")).not.toContain("MaxListeners");
+});
+
+it("tells a client of HTTP/1.1 in a response that its connection ends", async () => {
+  const { client } = await connectEarly("json", async (pair) => {
+    const agent = new Agent({ ...tlsOptions(members, pair), keepAlive: true });
+    const ask = async (): Promise<string | undefined> => {
+      const request = get(`https://${node.addresses.client}/version`, { agent });
+      const [response] = (await once(request, "response")) as [IncomingMessage];
+      await buffer(response);
+      return request.reusedSocket ? response.headers.connection : "a new connection";
+    };
+    await ask();
+    return { ask, [Symbol.dispose]: () => agent.destroy() };
+  });
+
+  let header = await client.ask();
+  while (header === "keep-alive") {
+    header = await client.ask();
+  }
+  expect(header).toBe("close");
+});
+
+it("does not report a mirror whose files were renewed after it had connected", async () => {
+  const { user, client } = await connectEarly("mirror", async (pair) => {
+    const files = { pair, readCount: 0 };
+    const ending = new AbortController();
+    const { signal } = ending;
+    const options = async () => {
+      files.readCount += 1;
+      const secureContext = createSecureContext(tlsOptions(members, files.pair));
+      const endpoints = [node.addresses.client];
+      return { endpoints, security: { secureContext }, timeoutMs: WAIT_MAX_MS, signal };
+    };
+    const side = { tenant: "", options, describe: failureText, firstEndpoint: 0, isPatient: true };
+    const link = new MemberLink({ name: "Source", ...side }, signal);
+    const read = () => link.read("root", MAINTENANCE.Status, {});
+    await read();
+    Object.assign(files, { pair: await clients.issueTo("renewed"), readCount: 0 });
+    return { files, read, [Symbol.dispose]: () => ending.abort() };
+  });
+
+  await eventually(async () => {
+    await client.read();
+    expect(client.files.readCount).toBeGreaterThan(0);
+  });
+  expect(await reportsOf(user)).toEqual([]);
 });
