@@ -207,14 +207,14 @@ export class CallServer {
     }
   }
 
-  /** Ends a connection's bidirectional streams, such as watches, which never end by themselves. */
-  endBidiStreams(connection: CallerConnection, error: RpcError): void {
-    for (const call of [...this.#streams].filter((one) => one.connection === connection)) {
-      const route = this.#routes.get(call.path);
-      if (route?.kind === "stream" && (route.method.shape ?? "bidi_stream") === "bidi_stream") {
-        call.giveUp(error);
-      }
-    }
+  streamsOf(connection: CallerConnection | undefined): readonly StreamCall[] {
+    return [...this.#streams].filter((call) => call.connection === connection);
+  }
+
+  /** Returns true for a stream in both directions, such as a watch, which clients resume. */
+  isBidi({ path }: StreamCall): boolean {
+    const route = this.#routes.get(path);
+    return route?.kind === "stream" && (route.method.shape ?? "bidi_stream") === "bidi_stream";
   }
 
   receive(stream: ResponseStream, request: IncomingRequest): void {

@@ -39,7 +39,7 @@ import { UnreadLimit } from "./unread-limit.ts";
  * is slightly too large still reaches the service, which refuses it with etcd's error.
  */
 const MESSAGE_OVERHEAD_BYTES = 512 * 1024;
-/** How long the calls on a released connection may continue. A live query never ends by itself. */
+/** How long the release of a connection waits for its calls. A live query never ends by itself. */
 const RELEASE_MS = 3_600_000;
 const KEEPALIVE_MS = 60_000;
 /**
@@ -228,7 +228,8 @@ export class GrpcFront {
       ...dependencies,
       streams: this.#calls.streams,
       dismiss: (socket, sentence) => this.#retire(socket, sentence),
-      release: (socket, sentence) => this.#release(socket, sentence),
+      release: (socket, sentence) =>
+        this.#release(socket, sentence, dependencies.clock.now() + RELEASE_MS),
     });
     this.#http1 =
       dependencies.http === undefined
@@ -353,28 +354,40 @@ export class GrpcFront {
 
   /** Dismisses a client that may be legitimate, so its running requests get their full time. */
   #retire(socket: Socket, sentence: string): void {
-    this.#askToReconnect(socket, sentence);
-    this.#timers.after(this.#options.requestTimeoutMs, () => socket.destroy());
+    const client = this.#tlsClients.get(socket);
+    client?.http2?.drain(sentence);
+    this.#http1?.dismiss(socket);
+    this.#timers.after(this.#options.requestTimeoutMs, () => {
+      for (const call of this.#calls.streamsOf(client?.connection)) {
+        // etcd's clients resume a watch after UNAVAILABLE, and give it up after other codes.
+        call.giveUp(new RpcError(RPC_CODE.UNAVAILABLE, sentence));
+      }
+      this.#timers.after(DISMISSAL_MS, () => socket.destroy());
+    });
   }
 
-  /** Dismisses a legitimate client, whose long calls, such as a snapshot, may still finish. */
-  #release(socket: Socket, sentence: string): void {
-    this.#askToReconnect(socket, sentence);
-    const connection = this.#tlsClients.get(socket)?.connection;
-    this.#timers.after(this.#options.requestTimeoutMs, () => {
-      this.#http1?.closeIfIdle(socket);
-      if (connection !== undefined) {
-        // etcd's clients resume a watch after UNAVAILABLE, and give it up after other codes.
-        this.#calls.endBidiStreams(connection, new RpcError(RPC_CODE.UNAVAILABLE, sentence));
+  /**
+   * Retires a connection once calls such as a snapshot have finished on it, or at `latestMs`. Even
+   * the GOAWAY must wait, because grpc-js fails the running calls at its next ping.
+   */
+  #release(socket: Socket, sentence: string, latestMs: number): void {
+    const streams = this.#calls.streamsOf(this.#tlsClients.get(socket)?.connection);
+    const running = streams.find((call) => !this.#calls.isBidi(call));
+    if (running === undefined) {
+      this.#retire(socket, sentence);
+      return;
+    }
+    let isLate = false;
+    const limit = this.#timers.add(latestMs, () => {
+      isLate = true;
+      this.#retire(socket, sentence);
+    });
+    running.onEnd(() => {
+      if (!isLate) {
+        limit[Symbol.dispose]();
+        this.#timers.after(0, () => this.#release(socket, sentence, latestMs));
       }
     });
-    const limit = this.#timers.after(RELEASE_MS, () => socket.destroy());
-    socket.once("close", () => limit[Symbol.dispose]());
-  }
-
-  #askToReconnect(socket: Socket, sentence: string): void {
-    this.#tlsClients.get(socket)?.http2?.drain(sentence);
-    this.#http1?.dismiss(socket);
   }
 
   #closeWhenRevoked(socket: Socket, client: Client, identity: Identity): void {

@@ -32,7 +32,7 @@ interface Dependencies {
   readonly streams: Iterable<StreamCall>;
   /** Tells a client to reconnect, and closes its connection when its calls have had their time. */
   readonly dismiss: (socket: Socket, sentence: string) => void;
-  /** Tells a client to reconnect, but lets its long calls finish on the old connection. */
+  /** Does the same as `dismiss`, once the connection's long calls have finished. */
   readonly release: (socket: Socket, sentence: string) => void;
 }
 

@@ -56,7 +56,7 @@ export interface EntranceDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Watches the certificates of the port's connections. Only the client port has it. */
-  readonly expiringClients: Pick<ExpiringClients, "add" | "takeDue"> | null;
+  readonly expiringClients: Pick<ExpiringClients, "add" | "remove" | "takeDue"> | null;
   /** Called for each refused connection. */
   readonly onRefused: () => void;
 }
@@ -301,7 +301,10 @@ export class Entrance {
     }
     if (!this.#open.has(socket)) {
       this.#open.set(socket, security);
-      socket.once("close", () => this.#open.delete(socket));
+      socket.once("close", () => {
+        this.#open.delete(socket);
+        this.#dependencies.expiringClients?.remove(socket);
+      });
       if (security.kind === "plaintext" && this.#isMoving()) {
         this.#plaintext.note(socket.remoteAddress ?? "unknown");
       }

@@ -60,11 +60,6 @@ export class ExpiringClients {
   add(socket: Socket, certificate: ShownCertificate): void {
     const { name, notBeforeMs, notAfterMs } = certificate;
     this.#expiries.set(socket, notAfterMs);
-    socket.once("close", () => {
-      this.#expiries.delete(socket);
-      this.#early.delete(socket);
-      this.#late.delete(socket);
-    });
     if (notAfterMs - notBeforeMs < WATCHED_LIFE_MIN_MS) {
       return;
     }
@@ -77,6 +72,12 @@ export class ExpiringClients {
     } else {
       this.#report(socket, client);
     }
+  }
+
+  remove(socket: Socket): void {
+    this.#expiries.delete(socket);
+    this.#early.delete(socket);
+    this.#late.delete(socket);
   }
 
   /**

@@ -107,12 +107,6 @@ export class Http1Server {
     this.#dismissed.add(socket);
   }
 
-  closeIfIdle(socket: Socket): void {
-    if (this.#connections.get(socket)?.size === 0) {
-      socket.destroySoon();
-    }
-  }
-
   /** Closes every connection at once. Idempotent. */
   close(): void {
     // Closing the server stops Node.js's periodic check of the timeouts.
@@ -159,7 +153,7 @@ export class Http1Server {
       } else if (this.#isDraining) {
         this.#server.closeIdleConnections();
       } else if (this.#dismissed.has(socket)) {
-        this.closeIfIdle(socket);
+        socket.destroySoon();
       }
     });
     waiting.set(exchange, bytes);

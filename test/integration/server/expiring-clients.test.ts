@@ -109,12 +109,14 @@ it("makes a client reconnect, and reports it only if it still has its old certif
   using _renewed = await openHttp2(await clients.issueTo(user));
   expect(await reportsOf(user)).toEqual([]);
 
-  using _unrenewed = await openHttp2(pair);
+  const unrenewed = await openHttp2(pair);
   expect(await reportsOf(user)).toEqual([`,address="127.0.0.1"} ${seconds}`]);
   expect(await series(EARLIEST)).toEqual([` ${seconds}`]);
+  unrenewed[Symbol.dispose]();
+  await eventually(async () => expect(await series(EARLIEST)).not.toEqual([` ${seconds}`]));
 });
 
-it("ends a watch so that it can be resumed, and lets a slow snapshot finish", async () => {
+it("waits for a slow snapshot, and then ends a watch so that it can be resumed", async () => {
   const { client } = await connectEarly("slow", async (pair) => {
     // Without a window, the member can send nothing of the snapshot.
     const opened = await openHttp2(pair, { initialWindowSize: 0 });
@@ -122,15 +124,19 @@ it("ends a watch so that it can be resumed, and lets a slow snapshot finish", as
     const snapshot = call(opened.session, MAINTENANCE.Snapshot.path);
     snapshot.stream.end(Buffer.alloc(5));
     await Promise.race([once(snapshot.stream, "response"), snapshot.code]);
-    return { ...opened, watch, snapshot };
+    const later = await openHttp2(pair);
+    onTestFinished(() => later[Symbol.dispose]());
+    return { ...opened, watch, snapshot, later };
   });
-  const { session, watch, snapshot } = client;
+  const { session, watch, snapshot, later } = client;
 
-  expect(await watch.code).toBe(RPC_CODE.UNAVAILABLE);
+  // Connections are released in their order, so the first one has been passed over by now.
+  await later.goaway;
+  expect(session.closed).toBe(false);
   session.settings({ initialWindowSize: 65_535 });
   expect((await buffer(snapshot.stream)).length).toBeGreaterThan(0);
   expect(await snapshot.code).toBe(RPC_CODE.OK);
-  expect(node.logLines.join("\n")).not.toContain("MaxListeners");
+  expect(await watch.code).toBe(RPC_CODE.UNAVAILABLE);
 });
 
 it("tells a client of HTTP/1.1 in a response that its connection ends", async () => {
@@ -151,6 +157,7 @@ it("tells a client of HTTP/1.1 in a response that its connection ends", async ()
     header = await client.ask();
   }
   expect(header).toBe("close");
+  expect(node.logLines.join("\n")).not.toContain("MaxListeners");
 });
 
 it("does not report a mirror whose files were renewed after it had connected", async () => {

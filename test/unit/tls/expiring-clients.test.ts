@@ -62,7 +62,7 @@ it("reports only the client that comes back with its old certificate, and lets i
 });
 
 it("reports a client that has left until a scrape can have seen it", () => {
-  connect(null, { endDay: 1 }).emit("close");
+  clients.remove(connect(null, { endDay: 1 }));
 
   clock.advance(119_000);
   expect(clients.list()).toMatchObject([{ user: "" }]);
@@ -71,9 +71,11 @@ it("reports a client that has left until a scrape can have seen it", () => {
 });
 
 it("paces the reconnections, and forgets closed connections", () => {
-  const sockets = Array.from({ length: 6 }, () => connect("app"));
+  clients.remove(connect("gone"));
+  for (const name of ["a", "b", "c", "d", "e"]) {
+    connect(name);
+  }
   connect("later", { endDay: 100 });
-  sockets[0]?.emit("close");
 
   goToDay(76);
   expect([1, 2, 3, 4].map(() => clients.takeDue(2).length)).toEqual([2, 2, 1, 0]);
@@ -98,7 +100,7 @@ it("counts a short-lived certificate only for the earliest expiry", () => {
   goToDay(0.99);
   expect([clients.takeDue(10).length, clients.list()]).toEqual([0, []]);
   for (const socket of short) {
-    socket.emit("close");
+    clients.remove(socket);
   }
   expect(clients.earliestExpiryMs()).toBe(90 * DAY_MS);
 });
