@@ -41,6 +41,8 @@ import { UnreadLimit } from "./unread-limit.ts";
 const MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 /** How long the release of a connection waits for its calls. A live query never ends by itself. */
 const RELEASE_MS = 3_600_000;
+/** How many request timeouts that release still waits after the end of such a call. */
+const READING_TIMEOUTS = 4;
 const KEEPALIVE_MS = 60_000;
 /**
  * Keepalive checks are rounded up to a multiple of this time. Each distinct deadline wakes the
@@ -385,7 +387,9 @@ export class GrpcFront {
     running.onEnd(() => {
       if (!isLate) {
         limit[Symbol.dispose]();
-        this.#timers.after(0, () => this.#release(socket, sentence, latestMs));
+        // A slow client still has to read what it has buffered, which grpc-js would discard.
+        const readingMs = READING_TIMEOUTS * this.#options.requestTimeoutMs;
+        this.#timers.after(readingMs, () => this.#release(socket, sentence, latestMs));
       }
     });
   }
