@@ -84,7 +84,10 @@ async function create(machine: Machine): Promise<void> {
     await kubeadm.upload(recipe, await server.writeKubeconfig());
     using client = await bench.connect("demo", "vc1");
     const keys = await client.keys();
-    check(keys.includes("/registry/configmaps/kube-system/kubeadm-config"), `it has ${keys}`);
+    check(
+      keys.includes("/registry/configmaps/kube-system/kubeadm-config"),
+      `it has ${keys.join()}`,
+    );
   });
 }
 
@@ -139,12 +142,12 @@ async function migrate(machine: Machine): Promise<void> {
   await step("5. kubeadm writes the same options from the edited ConfigMap", async () => {
     const stored = await storedConfiguration(server);
     const old = await kubeadm.etcdOptions(stored);
-    check(old.join().includes(etcd.tlsFolder), `the ConfigMap had the options ${old}`);
+    check(old.join().includes(etcd.tlsFolder), `the ConfigMap had the options ${old.join()}`);
     const data = { ClusterConfiguration: stringify({ ...stored, etcd: recipe.etcd }) };
     await server.call("PATCH", KUBEADM_CONFIG, { data });
     const changed = await storedConfiguration(server);
     const options = await kubeadm.etcdOptions(changed);
-    check(options.join() === edited.join(), `kubeadm wrote ${options}`);
+    check(options.join() === edited.join(), `kubeadm wrote ${options.join()}`);
     const complaints = await kubeadm.preflight(changed);
     check(complaints.length === 0, complaints.join("\n"));
   });
