@@ -576,8 +576,7 @@ export const CLUSTER_CONDITIONS: {
   },
   StorageLimited: {
     whenTrue: "The default storage limit applies to every user, except for root users.",
-    notes:
-      "A cluster has this condition only if it sets `spec.auth.defaultLimits.storage`.",
+    notes: "A cluster has this condition only if it sets `spec.auth.defaultLimits.storage`.",
     reasons: {
       True: { AllUsersLimited: ["Every user is a tenant or a root user."] },
       False: {

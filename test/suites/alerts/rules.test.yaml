@@ -261,8 +261,17 @@ tests:
       - series: raft_tls_client_certificate_expiry_timestamp_seconds{namespace="databases", raftcluster="renewed", pod="renewed-0"}
         values: 604800+0x40
     promql_expr_test:
-      - { expr: 'ALERTS{alertname="RaftClientCertificateExpires", alertstate="firing"}', eval_time: 14m, exp_samples: [] }
+      - {
+          expr: 'ALERTS{alertname="RaftClientCertificateExpires", alertstate="firing"}',
+          eval_time: 14m,
+          exp_samples: [],
+        }
       - expr: count by (raftcluster, user, address) (ALERTS{alertname="RaftClientCertificateExpires", alertstate="firing"})
         eval_time: 16m
-        exp_samples: [{ labels: '{raftcluster="shared", user="team/a", address="10.0.0.7"}', value: 1 }]
-      - { expr: 'ALERTS{alertname="RaftClientCertificateExpires"}', eval_time: 28m, exp_samples: [] }
+        exp_samples:
+          [{ labels: '{raftcluster="shared", user="team/a", address="10.0.0.7"}', value: 1 }]
+      - {
+          expr: 'ALERTS{alertname="RaftClientCertificateExpires"}',
+          eval_time: 28m,
+          exp_samples: [],
+        }
