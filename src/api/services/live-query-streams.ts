@@ -7,6 +7,7 @@ import type { RpcContext } from "../../grpc/rpc.ts";
 import { nameOfCaller } from "../../model/caller.ts";
 import type { LiveQuery } from "../../state-machine/row-inspection.ts";
 import { LIVE_REQUEST_BYTES_MAX } from "../../state-machine/rows/checks.ts";
+import { queryMemoryOfHeap } from "../../state-machine/rows/query-memory.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
@@ -16,8 +17,6 @@ import { PolledStreams } from "../polled-streams.ts";
 import { checkServedState } from "../served-state.ts";
 import { QueryRounds } from "./query-rounds.ts";
 
-/** The most live queries of one member. */
-export const LIVE_QUERIES_MAX = 50_000;
 const LOOK_INTERVAL_MS = 200;
 /** A normal election is shorter than this, and should not make all clients reconnect. */
 const LEADERLESS_MAX_MS = 3000;
@@ -45,6 +44,7 @@ export class LiveQueryStreams {
   readonly #dependencies: LiveQueryDependencies;
   readonly #open: PolledStreams<Stream>;
   readonly #rounds: QueryRounds;
+  readonly #countMax = queryMemoryOfHeap().liveQueriesMax;
   #leaderSeenMs = 0;
 
   constructor(options: { readonly requestTimeoutMs: number }, dependencies: LiveQueryDependencies) {
@@ -122,8 +122,10 @@ export class LiveQueryStreams {
         `the request of a live query may have at most ${LIVE_REQUEST_BYTES_MAX} bytes, found ${data.length}`,
       );
     }
-    if (this.#open.streams.size >= LIVE_QUERIES_MAX) {
-      throw unavailable(`this member already has ${LIVE_QUERIES_MAX} live queries`);
+    if (this.#open.streams.size >= this.#countMax) {
+      throw unavailable(
+        `this member already has ${this.#countMax} live queries, which is the most for its memory limit`,
+      );
     }
   }
 

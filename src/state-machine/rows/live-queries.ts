@@ -1,13 +1,15 @@
 import type { KeyValue } from "../../model/key-value.ts";
-import { type KeyRange, RangeTree } from "../../utils/range-tree.ts";
+import { AFTER_ALL_KEYS, type KeyRange, RangeTree } from "../../utils/range-tree.ts";
 import { byteString, type ReadRanges } from "./read-ranges.ts";
 import { isQueriedKey, VERSION_KEY } from "./row-layout.ts";
 
-/** The most ranges that are remembered for one query, while all together have few enough. */
-const QUERY_RANGES_MAX = 1000;
-/** Beyond this many ranges of all queries, about 50 MB, each further one gets only a few. */
-const RANGES_MAX = 200_000;
-const QUERY_RANGES_MIN = 4;
+/** A query's reads are remembered as the first of these numbers of ranges for which there is room. */
+const RANGE_COUNTS = [1000, 4, 1];
+/** The heap memory of one range in the tree, besides its keys. */
+const RANGE_BYTES = 448;
+/** The ranges of any query may take this much, because it counts as a part of the query's stream. */
+const QUERY_BYTES_MIN = 2048;
+const ALL_KEYS: readonly KeyRange[] = [{ start: "", end: AFTER_ALL_KEYS }];
 
 /** One live query, as the index knows it. */
 export interface Follower {
@@ -21,7 +23,13 @@ export interface Follower {
 export class LiveQueries {
   readonly #followers = new Set<Follower>();
   readonly #tree = new RangeTree<Follower>();
-  #rangeCount = 0;
+  readonly #bytesMax: number;
+  #bytes = 0;
+
+  /** Once the ranges take `bytesMax`, further queries get fewer and wider ones. */
+  constructor({ bytesMax }: { readonly bytesMax: number }) {
+    this.#bytesMax = bytesMax;
+  }
 
   add(changed: () => void): Follower {
     const follower: Follower = { changed, ranges: [], isStale: true };
@@ -37,9 +45,8 @@ export class LiveQueries {
   /** Remembers what a query has just read. */
   ran(follower: Follower, reads: ReadRanges): void {
     if (this.#followers.has(follower)) {
-      const others = this.#rangeCount - follower.ranges.length;
-      const ranges = reads.cover(others < RANGES_MAX ? QUERY_RANGES_MAX : QUERY_RANGES_MIN);
-      this.#setRanges(follower, ranges);
+      const room = this.#bytesMax - this.#bytes + bytesOf(follower.ranges);
+      this.#setRanges(follower, coverWithin(reads, Math.max(QUERY_BYTES_MIN, room)));
       follower.isStale = false;
     }
   }
@@ -77,9 +84,23 @@ export class LiveQueries {
     for (const range of ranges) {
       this.#tree.add(range, follower);
     }
-    this.#rangeCount += ranges.length - follower.ranges.length;
+    this.#bytes += bytesOf(ranges) - bytesOf(follower.ranges);
     follower.ranges = ranges;
   }
+}
+
+function coverWithin(reads: ReadRanges, bytesMax: number): readonly KeyRange[] {
+  for (const count of RANGE_COUNTS) {
+    const ranges = reads.cover(count);
+    if (bytesOf(ranges) <= bytesMax) {
+      return ranges;
+    }
+  }
+  return ALL_KEYS;
+}
+
+function bytesOf(ranges: readonly KeyRange[]): number {
+  return ranges.reduce((sum, { start, end }) => sum + RANGE_BYTES + start.length + end.length, 0);
 }
 
 function notify(follower: Follower): void {

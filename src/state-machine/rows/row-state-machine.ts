@@ -129,7 +129,7 @@ class RowStateMachine implements StateMachine {
   readonly #missing: MissingParts;
   readonly #schedule = new TimerSchedule();
   readonly #digests = new RecentDigests();
-  readonly #live = new LiveQueries();
+  readonly #live: LiveQueries;
   readonly #followed = new WeakMap<PendingQuery, Query>();
   readonly #timed: TimedQueries;
   readonly #ofQueries: QueryRunDependencies;
@@ -166,6 +166,7 @@ class RowStateMachine implements StateMachine {
     this.#timed = new TimedQueries({ logger: this.#logger });
     const reports = { names: callNamesOf(rules), logger: this.#logger, watch: null };
     this.#reports = reports;
+    this.#live = new LiveQueries({ bytesMax: memory.liveRangesBytesMax });
     this.#ofQueries = { rules, values: this.#values, memory, reports, logger: this.#logger };
     this.#appliedIndex = this.#read((view) => {
       checkOwner(view);

@@ -48,6 +48,7 @@ exports.default = defineStateMachine({
     text: (length) => "x".repeat(length),
     repeat: (times) => Array(times).fill("€".repeat(1000)),
     scattered: (count, { rows }) => { for (let at = 0; at < count; at += 1) rows.get("x" + at); },
+    own: ({ id, count, keyBytes }, { rows }) => { for (let at = 0; at < count; at += 1) rows.get((id + "/" + at).padEnd(keyBytes)); },
     grow: () => { for (const days = []; ; ) days.push({ seats: new Array(200).fill(null) }); },
     recurse: (_input, { rows }) => { const depth = () => (rows.get("a"), 1 + depth()); return depth(); },
     spin: () => { for (;;) new Array(200).fill(null); },
@@ -233,8 +234,8 @@ describe("a member with 256 MiB and a definition", () => {
     );
   });
 
-  fullOnly?.it("survives more idempotency keys and live queries than it keeps", async () => {
-    const { run, node, outcomeOf } = await startSmallMember("--query-timeout-seconds=0");
+  fullOnly?.it("survives more idempotency keys than it keeps", async () => {
+    const { run } = await startSmallMember();
     const kept = async (at: number): Promise<number> =>
       (await run("text", 8 * 1024 - 2, `key ${at}`)).length;
     for (let from = 0; from < 33_000; from += 500) {
@@ -243,21 +244,45 @@ describe("a member with 256 MiB and a definition", () => {
     }
     expect(await run("ignore", 0, "key 0")).toBe('"ignored"');
     expect(await run("ignore", 0, "key 32999")).toContain("for another command");
+  });
 
-    const watcher = connect([node.addresses.client], { timeoutMs: 20_000 });
+  fullOnly?.it.each([
+    { reads: "one row", count: 1, keyBytes: 10 },
+    { reads: "many rows", count: 200, keyBytes: 10 },
+    { reads: "rows with long keys", count: 10, keyBytes: 4000 },
+  ])("refuses live queries that read $reads before they fill its heap", async (reads) => {
+    const { ask, run, node, outcomeOf } = await startSmallMember(
+      "--query-timeout-seconds=0",
+      "--command-timeout-seconds=0",
+    );
+    const count = Math.floor((4 * MIB) / 74);
+    for (const at of [0, 1, 2]) {
+      expect(await run("fill", { prefix: "s", from: at * count, count, value: 0 })).toBe("null");
+    }
+    const watcher = connect([node.addresses.client], { timeoutMs: 5000 });
     onTestFinished(() => watcher.close());
-    const request = JSON.stringify({ query: "scattered", input: 1000 });
-    // Queries are added until the member turns one away, which its client sees as a timeout.
-    for (let count = 0, outcome = ""; outcome === ""; count += 500) {
-      expect(count).toBeLessThanOrEqual(50_000);
-      const firsts = Array.from({ length: 500 }, () =>
-        watcher.watch(request)[Symbol.asyncIterator]().next(),
-      );
+    const follow = (id: number, from = watcher) => {
+      const results = from.watch(JSON.stringify({ query: "own", input: { ...reads, id } }));
+      return results[Symbol.asyncIterator]().next();
+    };
+
+    // A client sees the refusal when its time is over. A timeout without it only means a slow machine.
+    let started = 0;
+    for (let outcome = ""; !outcome.includes("the most for its memory limit"); ) {
+      expect(started).toBeLessThan(10_000);
+      const firsts = Array.from({ length: 100 }, () => follow((started += 1)));
       outcome = await outcomeOf(Promise.all(firsts).then(() => Buffer.of()));
       expect(outcome).toMatch(/^$|^DEADLINE_EXCEEDED/);
     }
+
+    expect(started).toBeGreaterThan(1000);
+    const take = Math.floor((16 * MIB) / (64 + 10 + 32));
+    expect(await run("both", { prefix: "s", take, count, value: 0 })).toBe(String(take));
+    expect(await ask("list", "s")).toMatch(refused("reads more"));
     watcher.close();
-    expect(await run("ignore")).toBe('"ignored"');
+    const next = connect([node.addresses.client], { timeoutMs: 600_000 });
+    onTestFinished(() => next.close());
+    expect(await follow(0, next)).toMatchObject({ done: false });
   });
 
   // The guard races with the query, so a machine that stalls at the wrong moment can defeat it.

@@ -1,5 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { LiveQueries } from "../../../../src/state-machine/rows/live-queries.ts";
+import { ReadRanges } from "../../../../src/state-machine/rows/read-ranges.ts";
+import { rowKey } from "../../../../src/state-machine/rows/row-layout.ts";
 import { encodeSwitch } from "../../../../src/state-machine/rows/row-entry.ts";
 import type { RowBounds, RowRules } from "../../../../src/state-machine/rows/types.ts";
 import { RowsDriver } from "./rows-driver.ts";
@@ -93,6 +96,30 @@ describe("a live query", () => {
 
     expect(live.changes).toBe(6);
   });
+
+  it.each([
+    { keyBytes: 10, isNarrow: true },
+    { keyBytes: 1500, isNarrow: false },
+  ])(
+    "misses no change to keys of $keyBytes bytes when no memory is left",
+    ({ keyBytes, isNarrow }) => {
+      const queries = new LiveQueries({ bytesMax: 0 });
+      const keys = Array.from({ length: 20 }, (_, at) => `k${at}`.padEnd(keyBytes));
+      const reads = new ReadRanges();
+      const rows = reads.record({ get: () => undefined, entries: () => [].values() });
+      expect(keys.map((key) => rows.get(key))).toHaveLength(keys.length);
+      const told: string[] = [];
+
+      for (const key of [...keys, "z"]) {
+        const follower = queries.add(() => told.push(key));
+        queries.ran(follower, reads);
+        queries.written([{ key: rowKey(key), value: Buffer.of() }]);
+        queries.delete(follower);
+      }
+
+      expect(told).toEqual(isNarrow ? keys : [...keys, "z"]);
+    },
+  );
 
   it("is told whenever its result changes", async () => {
     const key = fc.string({ unit: fc.constantFrom("a", "b", "é", "\0", "😀"), maxLength: 2 });
