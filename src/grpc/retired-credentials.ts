@@ -9,8 +9,8 @@ const CHECK_INTERVAL_MS = 1000;
 /** The most connections that one check closes, because each comes back with a TLS handshake. */
 const CLOSED_AT_ONCE_MAX = 100;
 /**
- * Expiring certificates are not urgent. A kube-apiserver has a hundred connections, and its requests
- * would stall if they all reconnected together.
+ * Expiring certificates are not urgent. A kube-apiserver has a hundred connections, and its
+ * requests would stall if they all reconnected together.
  */
 const RELEASED_AT_ONCE_MAX = 1;
 const OLD_TOKEN = "the admin token was rotated: open the stream again with a new token";

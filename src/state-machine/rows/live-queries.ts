@@ -3,11 +3,11 @@ import { AFTER_ALL_KEYS, type KeyRange, RangeTree } from "../../utils/range-tree
 import { byteString, type ReadRanges } from "./read-ranges.ts";
 import { isQueriedKey, VERSION_KEY } from "./row-layout.ts";
 
-/** A query's reads are remembered as the first of these numbers of ranges for which there is room. */
+/** A query gets the first of these numbers of ranges for which there is room. */
 const RANGE_COUNTS = [1000, 4, 1];
 /** The heap memory of one range in the tree, besides its keys. */
 const RANGE_BYTES = 448;
-/** The ranges of any query may take this much, because it counts as a part of the query's stream. */
+/** The ranges of any query may take this much, because the limit on streams allows for it. */
 const QUERY_BYTES_MIN = 2048;
 const ALL_KEYS: readonly KeyRange[] = [{ start: "", end: AFTER_ALL_KEYS }];
 

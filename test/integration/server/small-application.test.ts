@@ -266,7 +266,7 @@ describe("a member with 256 MiB and a definition", () => {
       return results[Symbol.asyncIterator]().next();
     };
 
-    // A client sees the refusal when its time is over. A timeout without it only means a slow machine.
+    // A client reports the refusal when it times out. Any other timeout only means a slow machine.
     let started = 0;
     for (let outcome = ""; !outcome.includes("the most for its memory limit"); ) {
       expect(started).toBeLessThan(10_000);
