@@ -1,8 +1,39 @@
+import { setTimeout } from "node:timers/promises";
+import { StorageError } from "../storage/types.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { RecoverableStorage } from "./identity/recover-storage.ts";
 import type { MachineKind } from "./machines/machine-kind.ts";
 import type { MemoryPlan } from "./memory/memory-plan.ts";
 import type { NodeProcessOptions } from "./options.ts";
+
+/** The predecessor gets a minute to stop by default, and the startup probe allows ten minutes. */
+const LOCK_WAIT_SECONDS = 120;
+
+/**
+ * Opens the store of a pod. After a pod was deleted by force, its successor can start on the same
+ * volume while the old process is still stopping. A crash would add Kubernetes' back-off to that.
+ */
+export async function openOnceUnlocked(
+  open: () => Promise<RecoverableStorage>,
+  logger: Logger,
+): Promise<RecoverableStorage> {
+  for (let seconds = 0; ; seconds += 1) {
+    try {
+      return await open();
+    } catch (error) {
+      const isLocked = error instanceof StorageError && error.code === "LOCKED";
+      if (!isLocked || seconds >= LOCK_WAIT_SECONDS) {
+        throw error;
+      }
+    }
+    if (seconds === 0) {
+      logger.warn("waiting for another process to close the database", {
+        secondsMax: LOCK_WAIT_SECONDS,
+      });
+    }
+    await setTimeout(1000);
+  }
+}
 
 /**
  * Opens the node's store. RocksDB is imported here and not at load time, because the process may

@@ -15,7 +15,7 @@ import { optimizeEarly } from "./early-optimization.ts";
 import { heapFlags, restartWithHeap, startAgain } from "./memory/heap-restart.ts";
 import { type MemoryPlan, memoryLimit, planMemory } from "./memory/memory-plan.ts";
 import type { NodeProcess } from "./node-process.ts";
-import { openStorage } from "./open-storage.ts";
+import { openOnceUnlocked, openStorage } from "./open-storage.ts";
 import type { NodeProcessOptions } from "./options.ts";
 import { ConfigurationError, type ProcessOutcome, failedOutcome } from "./process-outcome.ts";
 import { writeTerminationMessage } from "./termination-message.ts";
@@ -130,15 +130,19 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
   await kind.load();
   const adminToken = new AdminToken({ path: options.adminTokenFile }, { clock, logger });
   const { IntegrityNotes } = await import("./integrity/integrity-notes.ts");
+  const open = () => openStorage(options, { kind, memory, logger, crashPoint });
+  // Outside a pod, a second process on the same folder is a mistake, and is reported at once.
+  const isPod = Boolean(process.env["KUBERNETES_SERVICE_HOST"]);
+  const [opened] = await Promise.allSettled([isPod ? openOnceUnlocked(open, logger) : open()]);
+  // The notes are read only now, because the predecessor may have written them until it stopped.
   const notes = new IntegrityNotes(options, { logger });
-  let openError: unknown = null;
-  const storage = await openStorage(options, { kind, memory, logger, crashPoint }).catch(
-    async (error: unknown) => {
-      openError = error;
-      const { standInForDamaged } = await import("./integrity/unopened-store.ts");
-      return await standInForDamaged(error, notes);
-    },
-  );
+  const openError: unknown = opened.status === "rejected" ? opened.reason : null;
+  const storage =
+    opened.status === "fulfilled"
+      ? opened.value
+      : await import("./integrity/unopened-store.ts").then(({ standInForDamaged }) =>
+          standInForDamaged(openError, notes),
+        );
   crashPoint("after-open");
   lastIndex = () => storage.lastIndex();
   const identity = storage.identity();

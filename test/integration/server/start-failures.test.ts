@@ -98,10 +98,26 @@ describe("a node process that cannot start", () => {
     const folder = await newFolder();
     await startNode({ folder });
 
-    const { code, text } = await startFailing({ folder });
+    const environment = { KUBERNETES_SERVICE_HOST: "" };
+    const { code, text } = await startFailing({ folder, environment });
 
     expect(code).toBe(74);
-    expect(text).toContain("another process");
+    expect(text).toContain("another process has it open");
+  });
+
+  it("waits in a pod until its predecessor has closed the database", async () => {
+    const old = await startNode();
+    await old.lead();
+    const { clusterId } = await old.status();
+    const environment = { KUBERNETES_SERVICE_HOST: "127.0.0.1" };
+
+    const next = await spawnNode({ folder: old.folder, environment });
+    await next.line("waiting for another process to close the database");
+    await old.stop("SIGTERM");
+
+    expect(await next.listening()).toBe(true);
+    await next.ready();
+    expect(await next.status()).toMatchObject({ clusterId });
   });
 
   it("ends with 74 where the data folder is a file", async () => {
