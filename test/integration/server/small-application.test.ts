@@ -248,7 +248,7 @@ describe("a member with 256 MiB and a definition", () => {
 
   fullOnly?.it.each([
     { reads: "one row", count: 1, keyBytes: 10 },
-    { reads: "many rows", count: 200, keyBytes: 10 },
+    { reads: "many rows", count: 1000, keyBytes: 10 },
     { reads: "rows with long keys", count: 10, keyBytes: 4000 },
   ])("refuses live queries that read $reads before they fill its heap", async (reads) => {
     const { ask, run, node, outcomeOf } = await startSmallMember(
