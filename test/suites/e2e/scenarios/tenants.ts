@@ -144,7 +144,10 @@ async function deleteRetained(context: ScenarioContext): Promise<void> {
 async function followPlatforms(context: ScenarioContext): Promise<void> {
   await runBlocks(context, readCommands(PLATFORMS_PAGE, "kubernetes"));
   // Neither vCluster nor Kamaji is installed here: at least the files that they name exist.
-  const [vcluster, kamaji] = readCommands(PLATFORMS_PAGE, "nobody").map(({ text }) => text);
+  const recipes = readCommands(PLATFORMS_PAGE, "nobody");
+  const [vcluster, kamaji] = ["vCluster", "Kamaji"].map(
+    (platform) => recipes.find(({ heading }) => heading === platform)?.text,
+  );
   for (const { names, namespace, name } of [
     { names: vcluster?.match(/(?<=File: \/etcd\/)[\w.]+/g), namespace: TEAM, name: "vc1" },
     { names: kamaji?.match(/(?<=keyPath: )[\w.]+/g), namespace: CLUSTER.namespace, name: "kamaji" },
