@@ -44,11 +44,7 @@ export function volumeChangeOf(facts: OrdinalFacts): VolumeChange | null {
     ...(size === undefined ? {} : { size }),
   };
   const isSameGoal = before?.storageClassName === storageClassName && before?.size === size;
-  // The next members may start on claims that were created just before the spec changed. There is
-  // one such claim for an addition, or one for each volume that the cluster can lose at once.
-  const earlyClaims = Math.max(1, Math.floor((spec.replicas - 1) / 2));
-  const firstLaterID = String(Number(status.nextNodeID ?? 1) + earlyClaims);
-  const firstNodeID = (isSameGoal ? before?.firstNodeID : undefined) ?? firstLaterID;
+  const firstNodeID = (isSameGoal ? before?.firstNodeID : undefined) ?? status.nextNodeID ?? "1";
   const record = { ...goal, firstNodeID };
   const wanted = wantedOrdinals(facts);
   const ordinals = facts.assessment.members.map(({ ordinal }) => ordinal);
@@ -64,19 +60,18 @@ export function volumeChangeOf(facts: OrdinalFacts): VolumeChange | null {
   const outdated = all.filter((ordinal) => wanted.includes(ordinal));
   const template = workload?.terminating === false ? workload.claimTemplate : undefined;
   const isTemplateCurrent = template !== undefined && !isTemplateOutdated(template, cluster);
-  // Admission has given these claims another StorageClass than the present template requests.
-  const overruled = volumes.filter(
+  // A new member can also start on an older claim, for example if only the disk behind that was
+  // lost. It is then replaced like the others, because its next claim comes from the template.
+  const altered = volumes.filter(
     ({ ordinal, claim }) =>
-      isTemplateCurrent &&
-      all.includes(ordinal) &&
-      storageClassName !== undefined &&
-      claim?.isFromTemplate === true &&
-      claim.storageClassName !== storageClassName,
+      isTemplateCurrent && all.includes(ordinal) && claim?.isFromTemplate === true,
   );
-  const misfit = facts.assessment.members.find(
-    ({ ordinal, nodeID }) =>
-      (all.includes(ordinal) && isNewerThan(record, nodeID)) ||
-      overruled.some((volume) => volume.ordinal === ordinal),
+  // Admission has given these claims another StorageClass than the present template requests.
+  const overruled = altered.filter(
+    ({ claim }) => storageClassName !== undefined && claim?.storageClassName !== storageClassName,
+  );
+  const misfit = facts.assessment.members.find(({ ordinal, nodeID }) =>
+    (isNewerThan(record, nodeID) ? altered : overruled).some((one) => one.ordinal === ordinal),
   );
   const byAdmission =
     isTemplateCurrent && storageClassName !== undefined

@@ -395,15 +395,34 @@ describe("a change of the volumes", () => {
     expect(world.condition("Stalled")).toBe("True/ReplacementRefused");
   });
 
-  it("stops if new claims do not get the class", async () => {
+  it.each([
+    [{ storageClassName: "fast" }, { storageClassName: "slow" }, 4],
+    [{ size: "20Gi", resizePolicy: "Replace" }, { bytes: 2 ** 30 }, 5],
+  ] as const)("stops if new claims do not get %j", async (wanted, given, extraId) => {
     const world = await start();
-    world.admit = (claim) => ({ ...claim, storageClassName: "slow" });
+    world.areClaimsFromTemplate = true;
+    world.admit = (claim) => ({ ...claim, ...given });
+
+    world.changeStorage(wanted);
+    await settle(world);
+
+    expect(world.voterIds).toEqual([1, 2, 3, extraId]);
+    expect(world.condition("Stalled")).toBe("True/ReplacementRefused");
+  });
+
+  it("also replaces new members that have started on older claims", async () => {
+    const world = await start();
+    const older = [world.template, world.template];
+    world.admit = (claim) => {
+      world.areClaimsFromTemplate = older.length === 0;
+      return older.pop() ?? claim;
+    };
 
     world.changeStorage({ storageClassName: "fast" });
     await settle(world);
 
-    expect(world.voterIds).toEqual([1, 2, 3, 5]);
-    expect(world.condition("Stalled")).toBe("True/ReplacementRefused");
+    expectReady(world, [0, 1, 2]);
+    expect([older, world.classes]).toEqual([[], ["fast", "fast", "fast"]]);
   });
 
   it.each<[string, (world: ReplacementWorld) => void, readonly (string | null)[]]>([

@@ -14,6 +14,7 @@ import { settle } from "./scaling-world.ts";
 interface Claim {
   readonly storageClassName: string | null;
   readonly bytes: number | null;
+  readonly isFromTemplate?: boolean;
 }
 
 /** No volume of this StorageClass is ever provisioned. */
@@ -21,6 +22,7 @@ export const MISSING_CLASS = "missing";
 
 /** A FakeWorld whose claims have a StorageClass, whose disks can fail, and whose scrubs pass. */
 export class ReplacementWorld extends FakeWorld {
+  /** While this is true, new claims count as created by the present StatefulSet. */
   areClaimsFromTemplate = false;
   /** By uid of the volume. */
   readonly claims: Map<string, Claim> = new Map();
@@ -79,7 +81,7 @@ export class ReplacementWorld extends FakeWorld {
     const [ordinal] = request;
     const volume = super.addVolume(...request);
     const claim = this.admit(this.template);
-    this.claims.set(volume.uid, claim);
+    this.claims.set(volume.uid, { ...claim, isFromTemplate: this.areClaimsFromTemplate });
     this.cutOff.delete(ordinal);
     this.starting.delete(ordinal);
     if (claim.storageClassName === MISSING_CLASS) {
@@ -146,10 +148,11 @@ export class ReplacementWorld extends FakeWorld {
           return lastExit === undefined ? pod : { ...pod, lastExit, restarts: pod.restarts || 3 };
         }),
         volumes: seen.volumes.map((volume) => {
-          const { storageClassName, bytes } = this.claims.get(volume.uid) ?? this.template;
+          const { storageClassName, bytes, isFromTemplate } =
+            this.claims.get(volume.uid) ?? this.template;
           const isUnused = storageClassName === MISSING_CLASS;
           const sizes = { requestedBytes: bytes, bytes: isUnused ? null : bytes };
-          const origin = this.areClaimsFromTemplate ? { isFromTemplate: true } : {};
+          const origin = isFromTemplate === true ? { isFromTemplate } : {};
           return { ...volume, ...sizes, claim: { storageClassName, isUnused, ...origin } };
         }),
       }
