@@ -268,7 +268,14 @@ export class StreamCall extends Http2Call {
         this.arrived();
       }
     }
-    this.reserve(partBytes + unreadBytes + this.#messagesBytes + this.#inflatedBytes);
+    try {
+      this.reserve(partBytes + unreadBytes + this.#messagesBytes + this.#inflatedBytes);
+    } catch (error) {
+      // The refused message is dropped. Closing the call must not ask for its memory again.
+      this.#messagesBytes = 0;
+      this.#inflatedBytes = 0;
+      throw error;
+    }
   }
 
   async #untilTaken(): Promise<void> {

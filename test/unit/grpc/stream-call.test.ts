@@ -72,6 +72,18 @@ describe("the requests of a stream", () => {
     expect(memory.bytes).toBe(0);
   });
 
+  it("do not keep the call from closing if one of them has found no memory", async () => {
+    const memory = new RequestMemory({ bytesMax: OPEN_BYTES + 60_000 });
+    const call = await openStream(memory);
+    call.receiveData(Buffer.concat([Buffer.from([0, 0, 0, 0xa0, 0]), Buffer.alloc(0xa000)]));
+
+    const reading = call.readRequests()[Symbol.asyncIterator]().next();
+
+    await expect(reading).rejects.toMatchObject({ code: RPC_CODE.RESOURCE_EXHAUSTED });
+    call.closed();
+    expect(memory.bytes).toBe(OPEN_BYTES);
+  });
+
   it("are offered directly only while no earlier request is waiting or incomplete", async () => {
     const call = await openStream(new RequestMemory({ bytesMax: 1_000_000 }));
     const request = (number: number): Buffer => Buffer.of(0, 0, 0, 0, 1, number);
