@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { StorageError } from "../storage/types.ts";
+import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { RecoverableStorage } from "./identity/recover-storage.ts";
 import type { MachineKind } from "./machines/machine-kind.ts";
@@ -13,24 +14,26 @@ const LOCK_WAIT_SECONDS = 120;
  * Opens the store of a pod. After a pod was deleted by force, its successor can start on the same
  * volume while the old process is still stopping. A crash would add Kubernetes' back-off to that.
  */
-export async function openOnceUnlocked(
-  open: () => Promise<RecoverableStorage>,
-  logger: Logger,
-): Promise<RecoverableStorage> {
-  for (let seconds = 0; ; seconds += 1) {
+export async function openOnceUnlocked<Store>(
+  open: () => Promise<Store>,
+  { clock, logger }: { readonly clock: Pick<Clock, "now">; readonly logger: Logger },
+): Promise<Store> {
+  const deadlineMs = clock.now() + LOCK_WAIT_SECONDS * 1000;
+  for (let isFirst = true; ; isFirst = false) {
     try {
       return await open();
     } catch (error) {
       const isLocked = error instanceof StorageError && error.code === "LOCKED";
-      if (!isLocked || seconds >= LOCK_WAIT_SECONDS) {
+      if (!isLocked || clock.now() >= deadlineMs) {
         throw error;
       }
     }
-    if (seconds === 0) {
+    if (isFirst) {
       logger.warn("waiting for another process to close the database", {
         secondsMax: LOCK_WAIT_SECONDS,
       });
     }
+    // Unlike the timers of the clock, this one keeps the process alive.
     await setTimeout(1000);
   }
 }

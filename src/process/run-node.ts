@@ -133,7 +133,9 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
   const open = () => openStorage(options, { kind, memory, logger, crashPoint });
   // Outside a pod, a second process on the same folder is a mistake, and is reported at once.
   const isPod = Boolean(process.env["KUBERNETES_SERVICE_HOST"]);
-  const [opened] = await Promise.allSettled([isPod ? openOnceUnlocked(open, logger) : open()]);
+  const [opened] = await Promise.allSettled([
+    isPod ? openOnceUnlocked(open, { clock, logger }) : open(),
+  ]);
   // The notes are read only now, because the predecessor may have written them until it stopped.
   const notes = new IntegrityNotes(options, { logger });
   const openError: unknown = opened.status === "rejected" ? opened.reason : null;

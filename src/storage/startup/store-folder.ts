@@ -39,6 +39,10 @@ export async function prepareFolder(
           { cause: error },
         );
   }
+  if (names.includes(CURRENT_FILE)) {
+    // The steps before RocksDB takes its lock may delete files, which their owner could still need.
+    await RocksDb.checkUnlocked(path, dependencies);
+  }
   const data = names.filter((name) => /^\d+\.(sst|log)$/.test(name));
   if (!names.includes(CURRENT_FILE) && data.length > 0) {
     const file = join(path, CURRENT_FILE);

@@ -95,10 +95,13 @@ describe.skipIf(!canMount)("a completely full volume (needs root on Linux)", () 
     await putAll(running, { keys: [...KEYS, ...KEYS], value });
     await running.compact(running.lastIndex());
     const before = await filesIn(folder);
+    await writeFile(join(folder, "reserve"), "the running member may still need this space");
     await fillUp(volume);
 
-    await expect(open(folder)).rejects.toMatchObject({ code: "LOCKED" });
+    const warnings: string[] = [];
+    await expect(open(folder, { warnings })).rejects.toMatchObject({ code: "LOCKED" });
     expect(await filesIn(folder)).toEqual(before);
+    expect([await readdir(folder), warnings]).toEqual([expect.arrayContaining(["reserve"]), []]);
     await rm(join(volume, "ballast"));
     await running.close();
   });
