@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
 import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
-import type { Reservation } from "../../fairness/reservations.ts";
 import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
@@ -16,12 +15,15 @@ import type { NodeAccess } from "../node-access.ts";
 import { PolledStreams } from "../polled-streams.ts";
 import { checkServedState } from "../served-state.ts";
 import { QueryRounds } from "./query-rounds.ts";
+import { COUNTED_BYTES_MIN } from "./row-queries.ts";
 
 const LOOK_INTERVAL_MS = 200;
 /** A normal election is shorter than this, and should not make all clients reconnect. */
 const LEADERLESS_MAX_MS = 3000;
 /** A client that leaves a result unread for this long loses its call once memory is short. */
 const UNREAD_MS_MAX = 5000;
+/** Unread small results may take this share of the budget's size before they count towards it. */
+const SMALL_RESULTS_SHARE = 1 / 4;
 
 export interface LiveQueryDependencies {
   readonly access: NodeAccess;
@@ -33,7 +35,7 @@ interface Stream {
   fail(reason: unknown): void;
 }
 
-type Answer = ReturnType<LiveQuery["run"]> & { readonly reservation: Reservation | null };
+type Answer = ReturnType<LiveQuery["run"]> & { readonly memory: Disposable | null };
 
 /**
  * Serves live queries. A query runs only when its client has read the previous result, so a slow
@@ -44,11 +46,18 @@ export class LiveQueryStreams {
   readonly #dependencies: LiveQueryDependencies;
   readonly #open: PolledStreams<Stream>;
   readonly #rounds: QueryRounds;
-  readonly #countMax = queryMemoryOfHeap().liveQueriesMax;
+  readonly #countMax: number;
+  /** This includes streams that have failed, which hold their memory until their client reads. */
+  #count = 0;
+  #smallBytes = 0;
   #leaderSeenMs = 0;
 
-  constructor(options: { readonly requestTimeoutMs: number }, dependencies: LiveQueryDependencies) {
+  constructor(
+    options: { readonly requestTimeoutMs: number; readonly countMax?: number },
+    dependencies: LiveQueryDependencies,
+  ) {
     this.#options = options;
+    this.#countMax = options.countMax ?? queryMemoryOfHeap().liveQueriesMax;
     this.#dependencies = dependencies;
     this.#open = new PolledStreams(LOOK_INTERVAL_MS, dependencies.clock, () => this.#look());
     const { access, clock } = dependencies;
@@ -106,8 +115,8 @@ export class LiveQueryStreams {
     query: LiveQuery,
     { context, sent }: { readonly context: RpcContext; readonly sent: { hash: string } },
   ): AsyncGenerator<raft.v1.QueryResponse.$Shape, void, void> {
-    const { index, result, reservation } = await this.#run(query, context);
-    using _held = this.#reserveUntilRead(reservation, context);
+    const { index, result, memory } = await this.#run(query, context);
+    using _held = memory;
     const hash = createHash("sha256").update(result).digest("base64");
     if (hash !== sent.hash) {
       sent.hash = hash;
@@ -122,7 +131,7 @@ export class LiveQueryStreams {
         `the request of a live query may have at most ${LIVE_REQUEST_BYTES_MAX} bytes, found ${data.length}`,
       );
     }
-    if (this.#open.streams.size >= this.#countMax) {
+    if (this.#count >= this.#countMax) {
       throw unavailable(
         `this member already has ${this.#countMax} live queries, which is the most for its memory limit`,
       );
@@ -134,23 +143,40 @@ export class LiveQueryStreams {
       this.#leaderSeenMs = this.#dependencies.clock.now();
     }
     this.#open.add(stream);
-    return { [Symbol.dispose]: () => this.#open.delete(stream) };
+    this.#count += 1;
+    return {
+      [Symbol.dispose]: () => {
+        this.#open.delete(stream);
+        this.#count -= 1;
+      },
+    };
   }
 
-  /** Runs the query once it is its turn, and there is memory for results. */
+  /**
+   * Runs the query once it is its turn. If there is no memory for the result, it is dropped, and
+   * the query runs again when there is some.
+   */
   async #run(query: LiveQuery, context: RpcContext): Promise<Answer> {
     const { liveBudget } = this.#dependencies;
-    for (;;) {
-      const { party, signal } = context;
+    const { party, signal } = context;
+    for (let isFirst = true; ; isFirst = false) {
       const answer = await this.#rounds.run({
         query,
         party,
         signal,
-        roomIn: liveBudget,
-        take: (ran) => ({
-          ...ran,
-          reservation: liveBudget?.reserve(party, ran.result.byteLength) ?? null,
-        }),
+        roomIn: isFirst ? undefined : liveBudget,
+        take: (ran): Answer | null => {
+          if (liveBudget === undefined) {
+            return { ...ran, memory: null };
+          }
+          const bytes = ran.result.byteLength;
+          const memory =
+            this.#holdIfSmall(bytes, liveBudget) ??
+            (isFirst && liveBudget.roomFor(party) < 1
+              ? null
+              : this.#reserveUntilRead(bytes, liveBudget, context));
+          return memory && { ...ran, memory };
+        },
       });
       if (answer !== null) {
         return answer;
@@ -162,14 +188,25 @@ export class LiveQueryStreams {
     }
   }
 
-  /** A client that does not read must not keep the memory that the results of others need. */
-  #reserveUntilRead(reservation: Reservation | null, context: RpcContext): Disposable | null {
-    if (reservation === null) {
+  /** Small results have memory of their own, so that unread large ones do not delay them. */
+  #holdIfSmall(bytes: number, budget: FairBudget): Disposable | null {
+    const bytesMax = SMALL_RESULTS_SHARE * budget.options.capacity;
+    if (bytes >= COUNTED_BYTES_MIN || this.#smallBytes + bytes > bytesMax) {
       return null;
     }
-    const { clock, liveBudget } = this.#dependencies;
-    const timer = clock.every(UNREAD_MS_MAX, () => {
-      if ((liveBudget?.waiting ?? 0) > 0) {
+    this.#smallBytes += bytes;
+    return {
+      [Symbol.dispose]: () => {
+        this.#smallBytes -= bytes;
+      },
+    };
+  }
+
+  /** A client that does not read must not keep the memory that the results of others need. */
+  #reserveUntilRead(bytes: number, budget: FairBudget, context: RpcContext): Disposable {
+    const reservation = budget.reserve(context.party, bytes);
+    const timer = this.#dependencies.clock.every(UNREAD_MS_MAX, () => {
+      if (budget.waiting > 0) {
         context.endUnread("evictedResponse");
       }
     });

@@ -1,0 +1,87 @@
+import { expect, it, vi } from "vitest";
+import type { ApplicationPort } from "../../../../src/api/node-access.ts";
+import { LiveQueryStreams } from "../../../../src/api/services/live-query-streams.ts";
+import { FairBudget } from "../../../../src/fairness/fair-budget.ts";
+import type { NodeStatus } from "../../../../src/node.ts";
+import type { RowInspection } from "../../../../src/state-machine/row-inspection.ts";
+import { yieldToIo } from "../../../../src/utils/clock.ts";
+import { fakeAccess } from "../../../support/fake-access.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
+
+const CAPACITY = 100_000;
+
+/** A member whose only query returns as many bytes as its request says. */
+function startMember({ countMax = 100 } = {}) {
+  const clock = new ManualClock();
+  const status = { applied: 1, serving: { kind: "serving" }, leader: 1 as number | null };
+  const follow: RowInspection["follow"] = (request) => ({
+    run: () => ({ index: 1, result: new Uint8Array(Number(Buffer.from(request).toString())) }),
+    [Symbol.dispose]: () => undefined,
+  });
+  const access = fakeAccess({
+    node: { read: vi.fn(), status: () => status as NodeStatus },
+    application: { rows: { follow } } as ApplicationPort,
+  });
+  const liveBudget = new FairBudget(
+    { name: "memory", unit: "bytes", capacity: CAPACITY },
+    fakeFairness(clock),
+  );
+  const streams = new LiveQueryStreams(
+    { requestTimeoutMs: 1000, countMax },
+    { access, clock, liveBudget },
+  );
+  const settle = async (): Promise<void> => {
+    for (let round = 0; round < 5; round += 1) {
+      await yieldToIo();
+      clock.advance(0);
+    }
+  };
+  /** Opens a live query whose client never finishes reading the first result. */
+  const open = async (bytes: number) => {
+    const results = streams.serve(Buffer.from(`${bytes}`), fakeContext({ deadlineMs: Infinity }));
+    const query = { results, outcome: "waiting" };
+    void results.next().then(
+      () => (query.outcome = "answered"),
+      (error: unknown) => (query.outcome = String(error)),
+    );
+    await settle();
+    return query;
+  };
+  return { clock, status, liveBudget, open, settle };
+}
+
+it("counts a failed live query until its client has read the last result", async () => {
+  const { clock, status, open } = startMember({ countMax: 1 });
+  const unread = await open(1000);
+  status.leader = null;
+  clock.advance(4000);
+  status.leader = 1;
+
+  expect((await open(1)).outcome).toContain("already has 1 live queries");
+  await expect(unread.results.next()).rejects.toThrow("knows no leader");
+  expect((await open(1)).outcome).toBe("answered");
+});
+
+it("delays only large results while unread ones fill the memory", async () => {
+  const { liveBudget, open, settle } = startMember();
+  const unread = await open(CAPACITY);
+
+  const [large, small] = [await open(20_000), await open(10_000)];
+
+  expect([large.outcome, small.outcome]).toEqual(["waiting", "answered"]);
+  await unread.results.return();
+  await settle();
+  expect([large.outcome, liveBudget.used]).toEqual(["answered", 20_000]);
+});
+
+it("limits the memory of unread small results too", async () => {
+  const { open } = startMember();
+  await open(CAPACITY);
+
+  const [first, second, third] = [await open(10_000), await open(10_000), await open(10_000)];
+
+  expect([second.outcome, third.outcome]).toEqual(["answered", "waiting"]);
+  await first.results.return();
+  expect((await open(10_000)).outcome).toBe("answered");
+});
