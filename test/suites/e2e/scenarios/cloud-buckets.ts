@@ -130,8 +130,9 @@ async function archiveAndRestore(
   );
   using load = new SteadyLoad(await addressOf(context, cluster));
   await load.during(50, () => sleep(5000));
-  const toTime = rfc3339(Date.now());
-  await sleep(2000);
+  // A restore may use a state from three seconds earlier, and the time is rounded down.
+  const between = rfc3339(Date.now() + 4000);
+  await sleep(5000);
   const wanted = Math.max(...load.writes.map(({ revision }) => revision));
   await load.during(50, () => sleep(5000));
   const last = Math.max(...load.writes.map(({ revision }) => revision));
@@ -140,8 +141,6 @@ async function archiveAndRestore(
     `revision ${last}`,
     ({ periods }) => (periods?.at(-1)?.untilRevision ?? 0) >= last,
   );
-  // The time names a second between the two series of writes.
-  const between = rfc3339(Date.parse(toTime) + 1000);
   await step("a new cluster has the state of an earlier second", async () => {
     const back = { namespace, name: "back" };
     const restore = { source: destination, path: pathOf(folder), toTime: between, encryption };
