@@ -12,8 +12,9 @@ import { createCrashPointHook } from "../utils/crash-point.ts";
 import { AbandonedClusters } from "./identity/abandoned-clusters.ts";
 import { startWithSmallHeap, limitGarbage } from "./memory/heap-growth.ts";
 import { optimizeEarly } from "./early-optimization.ts";
+import { anonymousBytes, keepHeadroom } from "./memory/headroom.ts";
 import { heapFlags, restartWithHeap, startAgain } from "./memory/heap-restart.ts";
-import { type MemoryPlan, memoryLimit, planMemory } from "./memory/memory-plan.ts";
+import { isSmallNode, type MemoryPlan, memoryLimit, planMemory } from "./memory/memory-plan.ts";
 import type { NodeProcess } from "./node-process.ts";
 import { openOnceUnlocked, openStorage } from "./open-storage.ts";
 import type { NodeProcessOptions } from "./options.ts";
@@ -46,7 +47,8 @@ function readMemoryPlan(options: NodeProcessOptions, logger: Logger): MemoryPlan
     throw new ConfigurationError(result.problem);
   }
   if (result.kind === "heapTooLarge") {
-    restartWithHeap(result.oldSpaceMib, process);
+    const { oldSpaceMib, plan } = result;
+    restartWithHeap({ oldSpaceMib, isSmall: isSmallNode(plan) }, process);
     logger.warn("the heap may outgrow the memory limit", {
       memory: result.plan,
       advice: `start with NODE_OPTIONS="${heapFlags(result.oldSpaceMib).join(" ")}", or with Node.js 22.15 or newer`,
@@ -123,7 +125,8 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
   // The rest of the program is loaded only afterwards.
   const memory = readMemoryPlan(options, logger);
   let lastIndex = (): number => 0;
-  limitGarbage(memory, { clock, lastIndex: () => lastIndex() });
+  const { shrink } = limitGarbage(memory, { clock, lastIndex: () => lastIndex() });
+  keepHeadroom(memory, { clock, usedBytes: anonymousBytes, collect: shrink, logger });
   const { NodeProcess } = await import("./node-process.ts");
   const { kindOf } = await import("./machines/choose-kind.ts");
   const kind = kindOf(options.stateMachine);

@@ -1,7 +1,9 @@
 import { Buffer } from "node:buffer";
 import { PerformanceObserver } from "node:perf_hooks";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+import { collectGarbage } from "./collect-garbage.ts";
 import { CollectorLoad } from "./collector-load.ts";
+import { isSmallNode } from "./memory-plan.ts";
 import type { Clock } from "../../utils/clock.ts";
 
 /**
@@ -33,6 +35,8 @@ const SMALL_HEAP = `--semi-space-growth-factor=1 --no-parallel-scavenge --heap-g
 const GARBAGE_SHARE = 0.1;
 const GARBAGE_BYTES_MIN: number = 96 * 1024 * 1024;
 const ADJUST_EVERY_MS = 1000;
+/** A heap that had to shrink is kept small for this long, whatever its collections cost. */
+const SHRUNK_MS = 300_000;
 /**
  * The size of the pool from which Node.js allocates small Buffers. Newer versions default to 64
  * KiB, which wastes memory: a small Buffer keeps its whole pool alive, and each idle stream keeps
@@ -50,7 +54,8 @@ export function startWithSmallHeap(): void {
 
 /**
  * Starts to adjust the garbage collector periodically. While collections are costly, the young
- * generation may grow, and full collections run as rarely as the memory limit allows.
+ * generation may grow, and full collections run as rarely as the memory limit allows. The
+ * returned `shrink` takes that room back at once, for a process that is running out of memory.
  */
 export function limitGarbage(
   { limitBytes }: { readonly limitBytes: number },
@@ -58,7 +63,7 @@ export function limitGarbage(
     clock,
     lastIndex,
   }: { readonly clock: Pick<Clock, "every" | "now">; readonly lastIndex: () => number },
-): void {
+): { readonly shrink: () => void } {
   // Without the V8 flag that is set below, V8 also runs a full garbage collection after each 64 MiB
   // of new Buffers, which is every 600 puts of 16 kB. With the flag, Buffers count towards the
   // heap's own limit instead, and a snapshot leaves 150 MiB of them uncollected. So only nodes with
@@ -69,6 +74,11 @@ export function limitGarbage(
   ) {
     setFlagsFromString("--external-memory-accounted-in-global-limit");
   }
+  if (isSmallNode({ limitBytes })) {
+    // This affects only the threads that start later, such as the one that writes batches. Each
+    // would otherwise get a young generation as large as that of the main thread.
+    setFlagsFromString("--max-semi-space-size=1");
+  }
   const load = new CollectorLoad();
   let period = { startMs: clock.now(), collectingMs: 0, startIndex: lastIndex() };
   new PerformanceObserver((list) => {
@@ -77,16 +87,27 @@ export function limitGarbage(
     }
   }).observe({ type: "gc" });
   let flags = SMALL_HEAP;
-  clock.every(ADJUST_EVERY_MS, () => {
-    const [tookMs, index] = [clock.now() - period.startMs, lastIndex()];
-    load.endPeriod(period.collectingMs / tookMs, (1000 * (index - period.startIndex)) / tookMs);
-    period = { startMs: clock.now(), collectingMs: 0, startIndex: index };
-    const next = load.needsRoom ? roomyHeap(limitBytes) : SMALL_HEAP;
+  let smallUntilMs = 0;
+  const adjust = (): void => {
+    const next = load.needsRoom && clock.now() >= smallUntilMs ? roomyHeap(limitBytes) : SMALL_HEAP;
     if (next !== flags) {
       flags = next;
       setFlagsFromString(flags);
     }
+  };
+  clock.every(ADJUST_EVERY_MS, () => {
+    const [tookMs, index] = [clock.now() - period.startMs, lastIndex()];
+    load.endPeriod(period.collectingMs / tookMs, (1000 * (index - period.startIndex)) / tookMs);
+    period = { startMs: clock.now(), collectingMs: 0, startIndex: index };
+    adjust();
   });
+  return {
+    shrink: () => {
+      smallUntilMs = clock.now() + SHRUNK_MS;
+      adjust();
+      collectGarbage({ returnsMemory: true });
+    },
+  };
 }
 
 function roomyHeap(limitBytes: number): string {

@@ -13,6 +13,14 @@ const RESTARTED_VARIABLE = "RAFT_HEAP_LIMITED";
  */
 const MEMORY_POOLS = { MALLOC_ARENA_MAX: "2" };
 
+/**
+ * Makes malloc return each freed block of this size to the operating system. By default it raises
+ * that threshold up to 32 MiB, and keeps the memory of past spikes.
+ */
+const THRESHOLD = { variable: "MALLOC_MMAP_THRESHOLD_", bytes: "131072" } as const;
+/** The value of `RESTARTED_VARIABLE` if the restart has set that threshold, and not the user. */
+const WITH_THRESHOLD = "small";
+
 /** The parts of `process` that a restart needs. `execve` exists since Node.js 22.15. */
 export interface RestartHost {
   readonly execPath: string;
@@ -51,7 +59,8 @@ export function heapFlags(oldSpaceMib: number): readonly string[] {
 export function startAgain(host: RestartHost): void {
   const wasRestarted = host.env[RESTARTED_VARIABLE] !== undefined;
   const execArgv = wasRestarted ? host.execArgv.slice(0, -heapFlags(0).length) : host.execArgv;
-  const { [RESTARTED_VARIABLE]: _limited, ...env } = host.env;
+  const { [RESTARTED_VARIABLE]: mark, ...rest } = host.env;
+  const env = mark === WITH_THRESHOLD ? { ...rest, [THRESHOLD.variable]: undefined } : rest;
   host.execve?.(
     host.execPath,
     [host.execPath, ...execArgv, ...host.argv.slice(1)],
@@ -66,14 +75,21 @@ export function startAgain(host: RestartHost): void {
  *
  * @returns only if the restart is impossible, because Node.js is too old, or was done already.
  */
-export function restartWithHeap(oldSpaceMib: number, host: RestartHost): void {
+export function restartWithHeap(
+  { oldSpaceMib, isSmall }: { readonly oldSpaceMib: number; readonly isSmall: boolean },
+  host: RestartHost,
+): void {
   if (host.execve === undefined || host.env[RESTARTED_VARIABLE] !== undefined) {
     return;
   }
+  const added =
+    isSmall && host.env[THRESHOLD.variable] === undefined
+      ? { [RESTARTED_VARIABLE]: WITH_THRESHOLD, [THRESHOLD.variable]: THRESHOLD.bytes }
+      : { [RESTARTED_VARIABLE]: "1" };
   host.execve(
     host.execPath,
     [host.execPath, ...host.execArgv, ...heapFlags(oldSpaceMib), ...host.argv.slice(1)],
-    { ...MEMORY_POOLS, [RESTARTED_VARIABLE]: "1", ...definedOnly(host.env) },
+    { ...MEMORY_POOLS, ...added, ...definedOnly(host.env) },
   );
 }
 

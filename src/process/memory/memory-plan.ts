@@ -61,6 +61,14 @@ const OLD_BYTES_MIN = 48 * MIB;
 /** The smallest memory limit with which a node can run. */
 export const MEMORY_LIMIT_MIB_MIN = 192;
 
+/**
+ * Whether a node has to save memory at the cost of CPU time. Much of the memory outside the plan
+ * does not shrink with the limit, so it leaves a small node too little for spikes.
+ */
+export function isSmallNode({ limitBytes }: { readonly limitBytes: number }): boolean {
+  return limitBytes < 512 * MIB;
+}
+
 export interface MemoryPlan {
   readonly limitBytes: number;
   readonly heapBytes: number;

@@ -1,9 +1,9 @@
-import { getHeapStatistics, setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
+import { getHeapStatistics } from "node:v8";
 import type { QueryWatch } from "../../state-machine/row-inspection.ts";
 import { waitForInterruption } from "../../state-machine/rows/interruptible.ts";
 import { oldHeapBytes } from "../../state-machine/rows/query-memory.ts";
 import { MIB } from "../../utils/byte-units.ts";
+import { collectGarbage } from "../memory/collect-garbage.ts";
 import type { WatchdogMemory } from "./watchdog-memory.ts";
 
 /** A query is held once less than this is free. V8 moves up to 16 MiB to the old space at once. */
@@ -27,7 +27,6 @@ const LEFT_MS_MIN = 5;
  */
 export class HeapGuard implements QueryWatch {
   readonly #memory: WatchdogMemory;
-  #collect: (() => void) | null = null;
   #hasHeld = false;
   /** The memory of buffers at the first check of this query. They lie outside the heap. */
   #externalBytes: number | null = null;
@@ -69,7 +68,7 @@ export class HeapGuard implements QueryWatch {
     if (leftMs < LEFT_MS_MIN || leftMs === Infinity || this.#excessBytes() <= GARBAGE_BYTES) {
       return;
     }
-    this.#collectGarbage();
+    collectGarbage();
     if (this.#excessBytes() > 0 && this.#memory.moveCheck("asked", "held")) {
       this.#hasHeld = true;
       waitForInterruption();
@@ -82,13 +81,5 @@ export class HeapGuard implements QueryWatch {
     const usedMax = Math.max(oldBytes - Math.max(FREE.bytesMin, FREE.share * oldBytes), USED_MIN);
     this.#externalBytes ??= external;
     return used + Math.max(0, external - this.#externalBytes) - usedMax;
-  }
-
-  #collectGarbage(): void {
-    if (this.#collect === null) {
-      setFlagsFromString("--expose-gc");
-      this.#collect = runInNewContext("gc");
-    }
-    this.#collect?.();
   }
 }

@@ -1,5 +1,3 @@
-import { existsSync, mkdirSync, rmdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { ADMIN } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
@@ -7,35 +5,13 @@ import { eventually } from "../../support/eventually.ts";
 import type { RestartHost } from "../../../src/process/memory/heap-restart.ts";
 import { TOKEN } from "../../support/raft-node-process.ts";
 import { startNode } from "../../support/test-members.ts";
+import { makeControlGroup } from "./control-group.ts";
 import { TestClient, bootstrap } from "./grpc-client.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 
-const V2_ROOT = "/sys/fs/cgroup";
-const V1_ROOT = "/sys/fs/cgroup/memory";
-
-/** A control group with a memory limit, as a container has; null where none can be made. */
-function makeControlGroup(): { readonly add: (pid: number, bytes: number) => void } | null {
-  const isV2 = existsSync(join(V2_ROOT, "cgroup.controllers"));
-  const path = join(isV2 ? V2_ROOT : V1_ROOT, `raft-memory-limit-${process.pid}`);
-  const limitFile = join(path, isV2 ? "memory.max" : "memory.limit_in_bytes");
-  try {
-    mkdirSync(path);
-    onTestFinished(() => rmdirSync(path));
-    writeFileSync(limitFile, String(1024 * MIB));
-  } catch {
-    return null;
-  }
-  return {
-    add: (pid, bytes) => {
-      writeFileSync(limitFile, String(bytes));
-      writeFileSync(join(path, "cgroup.procs"), String(pid));
-    },
-  };
-}
-
 describe("a node whose memory limit changes", () => {
   it("asks for a restart, and plans anew after it", async ({ skip }) => {
-    const group = makeControlGroup();
+    const group = makeControlGroup(512 * MIB);
     if (group === null) {
       skip("needs root on Linux");
       return;
@@ -51,7 +27,7 @@ describe("a node whose memory limit changes", () => {
     await restart();
     expect((await admin.status()).state).toBe(raft.v1.NodeState.RUNNING);
 
-    group.add(node.child.pid ?? 0, 512 * MIB);
+    group.add(node.child.pid ?? 0);
 
     expect((await admin.status()).restartReason).toContain("its memory limit is 512 MiB now");
     node.expectExit();

@@ -1,11 +1,15 @@
+import { execFile } from "node:child_process";
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { connect } from "../../../src/client/index.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 import { newFolder, startNode } from "../../support/test-members.ts";
 import { fullOnly } from "../../support/full-only.ts";
+import { commandOf } from "../../support/programs.ts";
+import { makeControlGroup } from "./control-group.ts";
 import { bootstrap, TestClient } from "./grpc-client.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
@@ -56,13 +60,16 @@ exports.default = defineStateMachine({
   },
 });`;
 
-async function startSmallMember(...args: readonly string[]) {
+const startSmallMember = (...args: readonly string[]) => startMember({ args, wrapper: [] });
+
+async function startMember({ args, wrapper }: Record<"args" | "wrapper", readonly string[]>) {
   const folder = await newFolder();
   symlinkSync(ROOT, join(folder, "product"));
   writeFileSync(join(folder, "app.cjs"), MODULE);
   const memory = args.some((arg) => arg.startsWith("--memory")) ? [] : ["--memory-limit-mb=256"];
   const node = await startNode({
     folder,
+    wrapper,
     args: [`--state-machine=${join(folder, "app.cjs")}`, ...memory, ...args],
   });
   const admin = new TestClient(node.addresses.admin);
@@ -283,6 +290,38 @@ describe("a member with 256 MiB and a definition", () => {
     const next = connect([node.addresses.client], { timeoutMs: 600_000 });
     onTestFinished(() => next.close());
     expect(await follow(0, next)).toMatchObject({ done: false });
+  });
+
+  fullOnly?.it("stays within a real limit during a backup and large commands", async ({ skip }) => {
+    const group = makeControlGroup(256 * MIB);
+    if (group === null) {
+      skip("needs root on Linux");
+      return;
+    }
+    const args = ["--command-timeout-seconds=0"];
+    const { node, run, outcomeOf } = await startMember({ args, wrapper: group.wrapper });
+    const count = Math.floor((4 * MIB) / 74);
+    for (const at of [0, 1, 2]) {
+      expect(await run("fill", { prefix: "s", from: at * count, count, value: 0 })).toBe("null");
+    }
+    for (let at = 0; at < 20; at += 1) {
+      const rows = { prefix: `v${at}`, count: 30, value: "v".repeat(100_000) };
+      expect(await run("fill", rows)).toBe("null");
+    }
+    const [program, ...raftctl] = commandOf("raftctl");
+    const file = join(node.folder, "backup");
+    const save = ["snapshot", "save", file, `--endpoint=${node.addresses.client}`, "--timeout=10m"];
+    const take = Math.floor((16 * MIB) / (64 + 10 + 32));
+
+    const saving = promisify(execFile)(program, [...raftctl, ...save]);
+    onTestFinished(() => void saving.child.kill("SIGKILL"));
+    const [backup, ...results] = await Promise.all([
+      outcomeOf(saving.then(({ stdout }) => Buffer.from(stdout))),
+      ...[0, 1, 2].map((value) => run("both", { prefix: "s", take, count, value })),
+    ]);
+
+    expect(backup).toContain(`${file} is complete`);
+    expect(results).toEqual([0, 1, 2].map(() => String(take)));
   });
 
   // The guard races with the query, so a machine that stalls at the wrong moment can defeat it.

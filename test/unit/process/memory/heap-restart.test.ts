@@ -10,14 +10,17 @@ import {
 
 function restart(host: Partial<RestartHost>): unknown[] {
   const calls: unknown[] = [];
-  restartWithHeap(77, {
-    execPath: "/bin/node",
-    execArgv: ["--import", "tsx"],
-    argv: ["/bin/node", "/app/raft-node.js", "--data-dir=/d"],
-    env: { A: "1", B: undefined },
-    execve: (...call) => void calls.push(call),
-    ...host,
-  });
+  restartWithHeap(
+    { oldSpaceMib: 77, isSmall: false },
+    {
+      execPath: "/bin/node",
+      execArgv: ["--import", "tsx"],
+      argv: ["/bin/node", "/app/raft-node.js", "--data-dir=/d"],
+      env: { A: "1", B: undefined },
+      execve: (...call) => void calls.push(call),
+      ...host,
+    },
+  );
   return calls;
 }
 
@@ -53,10 +56,14 @@ describe("restart with a smaller heap", () => {
   it("is left out on a Node.js without execve", () => {
     const host: RestartHost = { execPath: "/bin/node", execArgv: [], argv: [], env: {} };
 
-    expect(() => restartWithHeap(77, host)).not.toThrow();
+    expect(() => restartWithHeap({ oldSpaceMib: 77, isSmall: false }, host)).not.toThrow();
   });
 
-  it("is forgotten by a process that starts again, so that it can plan anew", () => {
+  it.each([
+    { isSmall: false, given: undefined, used: undefined },
+    { isSmall: true, given: undefined, used: "131072" },
+    { isSmall: true, given: "4096", used: "4096" },
+  ])("is forgotten by a process that starts again, so that it can plan anew: %j", (one) => {
     const calls: Parameters<NonNullable<RestartHost["execve"]>>[] = [];
     const execve: RestartHost["execve"] = (...call) => void calls.push(call);
     const first = {
@@ -65,8 +72,10 @@ describe("restart with a smaller heap", () => {
       argv: ["/bin/node", "/app/raft-node.js", "--data-dir=/d"],
       env: { MALLOC_ARENA_MAX: "2" },
     };
-    restartWithHeap(77, { ...first, execve });
+    Object.assign(first.env, { MALLOC_MMAP_THRESHOLD_: one.given });
+    restartWithHeap({ oldSpaceMib: 77, isSmall: one.isSmall }, { ...first, execve });
     const [path = "", args = [], env = {}] = calls[0] ?? [];
+    expect(env["MALLOC_MMAP_THRESHOLD_"]).toBe(one.used);
     const flags = args.slice(1, args.indexOf("/app/raft-node.js"));
 
     startAgain({ ...first, execPath: path, execArgv: flags, env, execve });
