@@ -1,6 +1,9 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
+/** Before this version, Node.js takes any options of `gc` to ask for a minor collection. */
+const HAS_OPTIONS = 22;
+
 let collect: ((options?: object) => void) | null = null;
 
 /**
@@ -12,7 +15,7 @@ export function collectGarbage({ returnsMemory = false } = {}): void {
     setFlagsFromString("--expose-gc");
     collect = runInNewContext("gc");
   }
-  if (returnsMemory) {
+  if (returnsMemory && Number.parseInt(process.versions.node, 10) >= HAS_OPTIONS) {
     collect?.({ type: "major", execution: "sync", flavor: "last-resort" });
   } else {
     collect?.();
