@@ -6,6 +6,7 @@ import type { Clock } from "../utils/clock.ts";
 import type { DeadlineTimers } from "../utils/deadline.ts";
 import { IterationAllowance } from "../utils/iteration-allowance.ts";
 import type { Logger } from "../utils/logger.ts";
+import { consume } from "../utils/relay.ts";
 import type { CallMetrics, MessageTraffic, MethodCalls } from "./call-metrics.ts";
 import type { CallerConnection } from "./connection-shares.ts";
 import { parseTimeout } from "./grpc-wire.ts";
@@ -510,10 +511,5 @@ function admit(
 }
 
 async function runStream(call: StreamCall, method: StreamMethod): Promise<void> {
-  for await (const answer of method.call(call.readRequests(), call)) {
-    const taken = call.write(answer);
-    if (taken !== null) {
-      await taken;
-    }
-  }
+  await consume(method.call(call.readRequests(), call), call.write);
 }

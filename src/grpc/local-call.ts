@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { WakeUp } from "../utils/wake-up.ts";
+import { handOver } from "../utils/relay.ts";
 import { decodeStatusMessage, messagePrefix } from "./grpc-wire.ts";
 import type { HeaderBlock } from "./http2/hpack-encoder.ts";
 import type { Http2StreamListener, ResponseStream } from "./http2/http2-stream.ts";
@@ -92,13 +93,17 @@ export class LocalCall implements ResponseStream {
    *
    * @throws RpcError after the last response if the call failed.
    */
-  async *answers(): AsyncIterable<Uint8Array> {
+  answers(): AsyncIterable<Uint8Array> {
+    return handOver(this.#parcels());
+  }
+
+  async *#parcels(): AsyncIterable<Uint8Array[]> {
     try {
       for (;;) {
-        const answer = this.#answers.shift();
-        if (answer !== undefined) {
-          yield answer;
-          this.#queuedBytes -= answer.byteLength;
+        const bytes = this.#answers[0]?.byteLength;
+        if (bytes !== undefined) {
+          yield this.#answers.splice(0, 1);
+          this.#queuedBytes -= bytes;
           this.#listener?.drained();
         } else if (this.#outcome === null) {
           await this.#arrived.wait();

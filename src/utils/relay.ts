@@ -1,3 +1,5 @@
+import { assert } from "./assert.ts";
+
 export interface RelayHooks<In, Out> {
   /** Converts each item. If it fails, the source is closed and the relay fails too. */
   map(item: In): Out | Promise<Out>;
@@ -17,6 +19,44 @@ export function relay<In, Out>(
   hooks: RelayHooks<In, Out>,
 ): AsyncIterable<Out> {
   return new Relay(open, hooks);
+}
+
+/** Does the job of a `for await` loop, which would keep its last item while it waits. */
+export async function consume<Item>(
+  source: AsyncIterable<Item>,
+  use: (item: Item) => Promise<void> | null | void,
+): Promise<void> {
+  const used = relay(() => source, { map: use })[Symbol.asyncIterator]();
+  while ((await used.next()).done !== true) {
+    // The relay has already passed the item to `use`.
+  }
+}
+
+/** Does the job of `yield* await open()`, which would keep its last item while it waits. */
+export function openLater<Item>(open: () => Promise<AsyncIterable<Item>>): AsyncIterable<Item> {
+  let source: Promise<AsyncIterator<Item>> | null = null;
+  const iterator: AsyncIterator<Item> = {
+    next: () => {
+      source ??= open().then((opened) => opened[Symbol.asyncIterator]());
+      return source.then((opened) => opened.next());
+    },
+    return: async () => (await source)?.return?.() ?? DONE,
+  };
+  return { [Symbol.asyncIterator]: () => iterator };
+}
+
+/**
+ * A suspended generator keeps what it has last yielded. One whose items may be large therefore
+ * yields each in an array of its own, which this function empties.
+ */
+export function handOver<Item>(parcels: AsyncIterable<Item[]>): AsyncIterable<Item> {
+  return relay(() => parcels, {
+    map: (parcel) => {
+      const item = parcel.pop();
+      assert(item !== undefined, "each parcel must contain an item");
+      return item;
+    },
+  });
 }
 
 const DONE: IteratorReturnResult<undefined> = { done: true, value: undefined };

@@ -13,6 +13,7 @@ import { objectionToSize } from "../../state-machine/rows/json-scan.ts";
 import { callWithJson } from "../../utils/call-json.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { withoutByteOrderMark } from "../../utils/json-text.ts";
+import { consume } from "../../utils/relay.ts";
 import { errorText } from "../../utils/thrown.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { failureOf, type Stage } from "./definition-errors.ts";
@@ -159,7 +160,7 @@ function encodeCall({ exchange, route, name }: DefinitionRequest, body: Uint8Arr
 
 /** A failure before the first result is an ordinary response, and a later one is an event. */
 async function sendEvents(exchange: HttpExchange, call: LocalCall, clock: Clock): Promise<void> {
-  let comments: Disposable | null = null;
+  const comments: Disposable[] = [];
   // The writes wait for each other, so that a comment never comes in the middle of an event.
   let [written, waiting] = [Promise.resolve(), 0];
   const write = (pieces: Iterable<string>): Promise<void> => {
@@ -174,22 +175,24 @@ async function sendEvents(exchange: HttpExchange, call: LocalCall, clock: Clock)
     return written;
   };
   try {
-    for await (const answer of call.answers()) {
-      if (comments === null) {
+    await consume(call.answers(), async (answer) => {
+      if (comments.length === 0) {
         exchange.begin({ status: 200, fields: EVENT_FIELDS });
-        comments = clock.every(COMMENT_EVERY_MS, () => void (waiting === 0 && write([":\n\n"])));
+        comments.push(
+          clock.every(COMMENT_EVERY_MS, () => void (waiting === 0 && write([":\n\n"]))),
+        );
       }
       await write(piecesOf(CLIENT.LiveQuery.response.decode(answer).result, ["data: ", "\n\n"]));
-    }
+    });
   } catch (error) {
-    if (comments === null) {
+    if (comments.length === 0) {
       answerFailure(exchange, asRpcError(error), "query");
       return;
     }
     const { body } = failureOf(asRpcError(error), "query");
     await write([`event: error\ndata: ${JSON.stringify(body)}\n\n`]);
   } finally {
-    comments?.[Symbol.dispose]();
+    comments[0]?.[Symbol.dispose]();
   }
   exchange.end();
 }

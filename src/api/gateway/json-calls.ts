@@ -5,6 +5,7 @@ import { messageUnits } from "../../grpc/limits.ts";
 import type { LocalCall } from "../../grpc/local-call.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { consume } from "../../utils/relay.ts";
 import { asRpcError, metadataOf, openCall, writeAnswer, writePiece } from "./http-calls.ts";
 import { answerError, errorLine, httpStatusOf, jsonHead } from "./json-errors.ts";
 import { messageFromJson } from "./json-reader.ts";
@@ -157,7 +158,7 @@ async function answerStream(
     }
   };
   try {
-    for await (const answer of stream.call.answers()) {
+    await consume(stream.call.answers(), async (answer) => {
       begin(200);
       // Each response of the stream is one line of JSON. Clients parse a line in one step if it
       // arrives in one HTTP chunk, so pieces of text are collected here and only long lines are
@@ -171,7 +172,7 @@ async function answerStream(
         line += piece;
       }
       await exchange.write(`${line}}\n`);
-    }
+    });
     begin(200);
   } catch (error) {
     const failure = stream.refusal() ?? asRpcError(error);

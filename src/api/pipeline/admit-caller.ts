@@ -3,6 +3,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type MemberAuth, needOf } from "../auth/member-auth.ts";
 import { ruleOf } from "../auth/method-rules.ts";
 import { TENANT_HEADER, withoutTenants } from "../auth/named-tenant.ts";
+import { relay } from "../../utils/relay.ts";
 import type { CallStep, Messages, Visit } from "./call-step.ts";
 
 /** Takes the place of `authenticate` in a member that runs a custom state machine. */
@@ -37,18 +38,17 @@ export function admitCaller(auth: MemberAuth): CallStep {
  */
 function followMode({ setting }: MemberAuth, whyNot: () => RpcError | null): Visit {
   let checked = setting.mode;
-  async function* guarded(messages: Messages): Messages {
-    for await (const message of messages) {
-      if (setting.mode !== checked) {
-        const refusal = whyNot();
-        if (refusal !== null) {
-          const sentence = `the authentication mode has changed, and ${refusal.message}`;
-          throw new RpcError(RPC_CODE.UNAVAILABLE, sentence, { mayHaveWritten: true });
-        }
-        checked = setting.mode;
+  const check = <Message>(message: Message): Message => {
+    if (setting.mode !== checked) {
+      const refusal = whyNot();
+      if (refusal !== null) {
+        const sentence = `the authentication mode has changed, and ${refusal.message}`;
+        throw new RpcError(RPC_CODE.UNAVAILABLE, sentence, { mayHaveWritten: true });
       }
-      yield message;
+      checked = setting.mode;
     }
-  }
+    return message;
+  };
+  const guarded = (messages: Messages): Messages => relay(() => messages, { map: check });
   return { around: (requests, next) => guarded(next(guarded(requests))) };
 }

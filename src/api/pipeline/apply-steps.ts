@@ -1,5 +1,5 @@
 import type { RpcContext, RpcMethod, RpcService } from "../../grpc/rpc.ts";
-import { relay } from "../../utils/relay.ts";
+import { openLater, relay } from "../../utils/relay.ts";
 import type { CallStep, Enter, Messages, StepMethod, Visit } from "./call-step.ts";
 
 type Entered = ReturnType<Enter>;
@@ -78,17 +78,10 @@ function beforeStream(next: StreamCall, enter: Enter): StreamCall {
       ended: () => visit.leave?.(),
     });
   }
-  async function* runLater(
-    entered: Promise<Visit | null>,
-    requests: Messages,
-    context: RpcContext,
-  ): Messages {
-    yield* run(await entered, requests, context);
-  }
   return (requests, context) => {
     const entered = enter(context, 0);
     return entered instanceof Promise
-      ? runLater(entered, requests, context)
+      ? openLater(async () => run(await entered, requests, context))
       : run(entered, requests, context);
   };
 }

@@ -23,6 +23,7 @@ import {
 import type { StateMachine } from "../../state-machine/types.ts";
 import { nameOfCaller } from "../../model/caller.ts";
 import { type Clock, yieldToIo } from "../../utils/clock.ts";
+import { openLater } from "../../utils/relay.ts";
 import { checkAnonymousAccess, checkCaller } from "../auth/key-rights.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
 import { reserveUntilRead, reserveResponse } from "../limits/response-memory.ts";
@@ -105,9 +106,9 @@ export function createClientService(
         CLIENT.Query,
         async (request, context) => await query(request, context, ofQueries),
       ),
-      streamMethod({ ...CLIENT.LiveQuery, mayPause: true }, async function* (requests, context) {
-        yield* live.serve((await onlyRequest("LiveQuery", requests)).data, context);
-      }),
+      streamMethod({ ...CLIENT.LiveQuery, mayPause: true }, (requests, context) =>
+        openLater(async () => live.serve((await onlyRequest("LiveQuery", requests)).data, context)),
+      ),
       unaryMethod(CLIENT.Members, async () => members(dependencies)),
       unaryMethod(CLIENT.ListCalls, async () => listCalls(dependencies)),
     ],

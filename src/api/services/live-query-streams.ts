@@ -9,6 +9,7 @@ import { LIVE_REQUEST_BYTES_MAX } from "../../state-machine/rows/checks.ts";
 import { queryMemoryOfHeap } from "../../state-machine/rows/query-memory.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
+import { handOver } from "../../utils/relay.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import type { NodeAccess } from "../node-access.ts";
@@ -64,10 +65,14 @@ export class LiveQueryStreams {
     this.#rounds = new QueryRounds({ access, clock, later: (round) => void clock.after(0, round) });
   }
 
-  async *serve(
+  serve(data: Uint8Array, context: RpcContext): AsyncIterable<raft.v1.QueryResponse.$Shape> {
+    return handOver(this.#serve(data, context));
+  }
+
+  async *#serve(
     data: Uint8Array,
     context: RpcContext,
-  ): AsyncGenerator<raft.v1.QueryResponse.$Shape, void, void> {
+  ): AsyncGenerator<raft.v1.QueryResponse.$Shape[], void, void> {
     const { access, clock } = this.#dependencies;
     const { node, application } = access.running();
     if (!application?.rows) {
@@ -114,13 +119,13 @@ export class LiveQueryStreams {
   async *#sendIfChanged(
     query: LiveQuery,
     { context, sent }: { readonly context: RpcContext; readonly sent: { hash: string } },
-  ): AsyncGenerator<raft.v1.QueryResponse.$Shape, void, void> {
+  ): AsyncGenerator<raft.v1.QueryResponse.$Shape[], void, void> {
     const { index, result, memory } = await this.#run(query, context);
     using _held = memory;
     const hash = createHash("sha256").update(result).digest("base64");
     if (hash !== sent.hash) {
       sent.hash = hash;
-      yield { index, result };
+      yield [{ index, result }];
     }
   }
 

@@ -1,5 +1,6 @@
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { onSharedAbort } from "../../utils/on-abort.ts";
+import { handOver, relay } from "../../utils/relay.ts";
 import { afterWrite } from "../status.ts";
 
 const STOPPING =
@@ -77,7 +78,11 @@ export class ProposalStream<Request, Response> {
   }
 
   /** Starts reading requests and yields their responses. Call this only once. */
-  async *answers(): AsyncIterable<Response> {
+  answers(): AsyncIterable<Response> {
+    return handOver(this.#parcels());
+  }
+
+  async *#parcels(): AsyncIterable<Response[]> {
     const { stopping } = this.#dependencies;
     using _listening = onSharedAbort(stopping, () => this.#wake());
     void this.#readRequests();
@@ -86,7 +91,7 @@ export class ProposalStream<Request, Response> {
         const answer = this.#answers[0]?.answer ?? null;
         if (answer !== null) {
           this.#answers.shift();
-          yield answer.response;
+          yield [answer.response];
           this.#untaken -= 1;
           this.#wake();
         } else if (this.#failure !== null) {
@@ -109,11 +114,18 @@ export class ProposalStream<Request, Response> {
 
   async #readRequests(): Promise<void> {
     try {
-      for await (const request of this.#dependencies.requests) {
-        if (this.#isClosed()) {
+      // The loop itself must not see a request, because it would keep the last one.
+      const start = (request: Request): boolean => {
+        const isOpen = !this.#isClosed();
+        if (isOpen) {
+          this.#start(request);
+        }
+        return isOpen;
+      };
+      for await (const isStarted of relay(() => this.#dependencies.requests, { map: start })) {
+        if (!isStarted) {
           return;
         }
-        this.#start(request);
         while (this.#untaken >= this.#options.inFlightMax) {
           if (this.#isClosed()) {
             return;

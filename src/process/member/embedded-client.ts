@@ -15,6 +15,7 @@ import type { StateMachineDefinition } from "../../state-machine/definition/type
 import { assert } from "../../utils/assert.ts";
 import { SystemClock } from "../../utils/clock.ts";
 import { onSharedAbort } from "../../utils/on-abort.ts";
+import { consume } from "../../utils/relay.ts";
 
 /** How long one attempt may take, as on the client port. The client then tries again. */
 const ATTEMPT_MS_MAX = 10_000;
@@ -102,9 +103,9 @@ function directChannel(
       }
       try {
         const context = contextOf({ deadlineMs: Infinity, signal });
-        for await (const answer of served.call(requests(), context)) {
+        await consume(served.call(requests(), context), (answer) => {
           onResponse(method.response.decode(answer));
-        }
+        });
       } catch (error) {
         throw toCallError(error);
       }

@@ -324,6 +324,33 @@ describe("a member with 256 MiB and a definition", () => {
     expect(results).toEqual([0, 1, 2].map(() => String(take)));
   });
 
+  fullOnly?.it("keeps no result of an idle live query, over gRPC or HTTP", async ({ skip }) => {
+    const group = makeControlGroup(256 * MIB);
+    if (group === null) {
+      skip("needs root on Linux");
+      return;
+    }
+    const args = ["--query-timeout-seconds=0"];
+    const { node, client, outcomeOf } = await startMember({ args, wrapper: group.wrapper });
+    const bytes = 5_000_000;
+    const readEvent = async (): Promise<Buffer> => {
+      const url = `http://${node.addresses.client}/watch/text`;
+      const reader = (await fetch(url, { method: "POST", body: `${bytes}` })).body!.getReader();
+      onTestFinished(() => reader.cancel());
+      for (let read = 0; read < bytes; ) {
+        read += (await reader.read()).value!.length;
+      }
+      return Buffer.from("read");
+    };
+
+    for (let opened = 0; opened < 50; opened += 1) {
+      const results = client.watch(JSON.stringify({ query: "text", input: bytes - 2 }));
+      const first = results[Symbol.asyncIterator]().next();
+      expect(await outcomeOf(first.then(({ value }) => Buffer.from(value!)))).toHaveLength(bytes);
+      expect(await outcomeOf(readEvent())).toBe("read");
+    }
+  });
+
   // The guard races with the query, so a machine that stalls at the wrong moment can defeat it.
   fullOnly?.it("ends a query that allocates without end (real time)", async () => {
     // On a busy machine, the default time limit would end the query before it fills the heap.

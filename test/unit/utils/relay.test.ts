@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { relay, type RelayHooks } from "../../../src/utils/relay.ts";
+import { consume, openLater, relay, type RelayHooks } from "../../../src/utils/relay.ts";
 
 const BROKEN = new Error("broken");
 
@@ -31,7 +31,7 @@ function setup(map: RelayHooks<number, number>["map"], failsAt = 0) {
       }
     }
   };
-  return { log, read };
+  return { log, read, items };
 }
 
 it("converts each item, and reads the next one only when it is requested", async () => {
@@ -79,4 +79,14 @@ it("fails and ends if its source cannot be opened", async () => {
 
   await expect(items[Symbol.asyncIterator]().next()).rejects.toBe(BROKEN);
   expect(ends).toBe(1);
+});
+
+it("closes a source that was opened later if its consumer fails", async () => {
+  const { items, log } = setup((item) => item);
+  const later = openLater(() => Promise.resolve(items));
+
+  const consuming = consume(later, (item) => (item === 2 ? Promise.reject(BROKEN) : null));
+
+  await expect(consuming).rejects.toBe(BROKEN);
+  expect(log).toEqual(["read 1", "read 2", "closed", "ended"]);
 });

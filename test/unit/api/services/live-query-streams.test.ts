@@ -39,7 +39,8 @@ function startMember({ countMax = 100 } = {}) {
   };
   /** Opens a live query whose client never finishes reading the first result. */
   const open = async (bytes: number) => {
-    const results = streams.serve(Buffer.from(`${bytes}`), fakeContext({ deadlineMs: Infinity }));
+    const context = fakeContext({ deadlineMs: Infinity });
+    const results = streams.serve(Buffer.from(`${bytes}`), context)[Symbol.asyncIterator]();
     const query = { results, outcome: "waiting" };
     void results.next().then(
       () => (query.outcome = "answered"),
@@ -70,7 +71,7 @@ it("delays only large results while unread ones fill the memory", async () => {
   const [large, small] = [await open(20_000), await open(10_000)];
 
   expect([large.outcome, small.outcome]).toEqual(["waiting", "answered"]);
-  await unread.results.return();
+  await unread.results.return?.();
   await settle();
   expect([large.outcome, liveBudget.used]).toEqual(["answered", 20_000]);
 });
@@ -82,6 +83,6 @@ it("limits the memory of unread small results too", async () => {
   const [first, second, third] = [await open(10_000), await open(10_000), await open(10_000)];
 
   expect([second.outcome, third.outcome]).toEqual(["answered", "waiting"]);
-  await first.results.return();
+  await first.results.return?.();
   expect((await open(10_000)).outcome).toBe("answered");
 });
