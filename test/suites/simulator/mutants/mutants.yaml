@@ -225,8 +225,9 @@ mutants:
     group: core
     rule: "a transfer that takes an election timeout is given up, or no proposal is taken any more"
     source: "a known bug of other implementations"
-    killedBy: sim
-    profile: members
+    # None of the first 1,000 seeds of the simulator kills it.
+    killedBy: integration
+    suites: [test/paper/thesis-3-10-transfer.test.ts]
     edits:
       - file: src/raft/step.ts
         before: |-
