@@ -3,8 +3,9 @@ import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
 import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
+import { evictIfUnread } from "../../grpc/unread-limit.ts";
 import { nameOfCaller } from "../../model/caller.ts";
-import type { LiveQuery } from "../../state-machine/row-inspection.ts";
+import type { LiveQuery, QueryAnswer } from "../../state-machine/row-inspection.ts";
 import { LIVE_REQUEST_BYTES_MAX } from "../../state-machine/rows/checks.ts";
 import { queryMemoryOfHeap } from "../../state-machine/rows/query-memory.ts";
 import type { Clock } from "../../utils/clock.ts";
@@ -36,7 +37,7 @@ interface Stream {
   fail(reason: unknown): void;
 }
 
-type Answer = ReturnType<LiveQuery["run"]> & { readonly memory: Disposable | null };
+type Answer = QueryAnswer & { readonly memory: Disposable | null };
 
 /**
  * Serves live queries. A query runs only when its client has read the previous result, so a slow
@@ -170,18 +171,7 @@ export class LiveQueryStreams {
         party,
         signal,
         roomIn: isFirst ? undefined : liveBudget,
-        take: (ran): Answer | null => {
-          if (liveBudget === undefined) {
-            return { ...ran, memory: null };
-          }
-          const bytes = ran.result.byteLength;
-          const memory =
-            this.#holdIfSmall(bytes, liveBudget) ??
-            (isFirst && liveBudget.roomFor(party) < 1
-              ? null
-              : this.#reserveUntilRead(bytes, liveBudget, context));
-          return memory && { ...ran, memory };
-        },
+        take: (ran) => this.#hold(ran, { context, hasRoom: !isFirst }),
       });
       if (answer !== null) {
         return answer;
@@ -191,6 +181,23 @@ export class LiveQueryStreams {
       });
       room?.release();
     }
+  }
+
+  /** Counts the memory of a result, or returns null if there is none for it. */
+  #hold(
+    ran: QueryAnswer,
+    { context, hasRoom }: { readonly context: RpcContext; readonly hasRoom: boolean },
+  ): Answer | null {
+    const budget = this.#dependencies.liveBudget;
+    if (budget === undefined) {
+      return { ...ran, memory: null };
+    }
+    const bytes = ran.result.byteLength;
+    const small = this.#holdIfSmall(bytes, budget);
+    if (small === null && !hasRoom && budget.roomFor(context.party) < 1) {
+      return null;
+    }
+    return { ...ran, memory: small ?? this.#reserveUntilRead(bytes, budget, context) };
   }
 
   /** Small results have memory of their own, so that unread large ones do not delay them. */
@@ -210,7 +217,9 @@ export class LiveQueryStreams {
   /** A client that does not read must not keep the memory that the results of others need. */
   #reserveUntilRead(bytes: number, budget: FairBudget, context: RpcContext): Disposable {
     const reservation = budget.reserve(context.party, bytes);
-    const timer = this.#dependencies.clock.every(UNREAD_MS_MAX, () => {
+    const { clock } = this.#dependencies;
+    const eviction = evictIfUnread(context, reservation, clock);
+    const timer = clock.every(UNREAD_MS_MAX, () => {
       if (budget.waiting > 0) {
         context.endUnread("evictedResponse");
       }
@@ -218,6 +227,7 @@ export class LiveQueryStreams {
     return {
       [Symbol.dispose]: () => {
         timer[Symbol.dispose]();
+        eviction[Symbol.dispose]();
         reservation.release();
       },
     };

@@ -1,7 +1,9 @@
 import { expect, it, vi } from "vitest";
 import type { ApplicationPort } from "../../../../src/api/node-access.ts";
 import { LiveQueryStreams } from "../../../../src/api/services/live-query-streams.ts";
-import { FairBudget } from "../../../../src/fairness/fair-budget.ts";
+import { FairBudget, PATIENCE_MS } from "../../../../src/fairness/fair-budget.ts";
+import { createParty, type Party } from "../../../../src/fairness/party.ts";
+import { UNREAD_MS } from "../../../../src/grpc/unread-limit.ts";
 import type { NodeStatus } from "../../../../src/node.ts";
 import type { RowInspection } from "../../../../src/state-machine/row-inspection.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
@@ -38,10 +40,10 @@ function startMember({ countMax = 100 } = {}) {
     }
   };
   /** Opens a live query whose client never finishes reading the first result. */
-  const open = async (bytes: number) => {
-    const context = fakeContext({ deadlineMs: Infinity });
+  const open = async (bytes: number, options: { readonly party?: Party } = {}) => {
+    const context = fakeContext({ deadlineMs: Infinity, ...options });
     const results = streams.serve(Buffer.from(`${bytes}`), context)[Symbol.asyncIterator]();
-    const query = { results, outcome: "waiting" };
+    const query = { results, context, outcome: "waiting" };
     void results.next().then(
       () => (query.outcome = "answered"),
       (error: unknown) => (query.outcome = String(error)),
@@ -85,4 +87,17 @@ it("limits the memory of unread small results too", async () => {
   expect([second.outcome, third.outcome]).toEqual(["answered", "waiting"]);
   await first.results.return?.();
   expect((await open(10_000)).outcome).toBe("answered");
+});
+
+it("takes a user's unread result back as soon as another user needs the memory", async () => {
+  const { clock, open } = startMember();
+  const unread = await open(CAPACITY, { party: createParty("user", "frozen") });
+  const ended = vi.spyOn(unread.context, "endUnread");
+  clock.advance(UNREAD_MS.evictedResponse + PATIENCE_MS);
+  expect(ended).not.toHaveBeenCalled();
+
+  await open(20_000, { party: createParty("user", "reading") });
+  clock.advance(PATIENCE_MS);
+
+  expect(ended).toHaveBeenCalledExactlyOnceWith("evictedResponse");
 });
