@@ -160,7 +160,7 @@ function encodeCall({ exchange, route, name }: DefinitionRequest, body: Uint8Arr
 
 /** A failure before the first result is an ordinary response, and a later one is an event. */
 async function sendEvents(exchange: HttpExchange, call: LocalCall, clock: Clock): Promise<void> {
-  const comments: Disposable[] = [];
+  let hasBegun = false;
   // The writes wait for each other, so that a comment never comes in the middle of an event.
   let [written, waiting] = [Promise.resolve(), 0];
   const write = (pieces: Iterable<string>): Promise<void> => {
@@ -174,25 +174,26 @@ async function sendEvents(exchange: HttpExchange, call: LocalCall, clock: Clock)
     });
     return written;
   };
+  using _comments = clock.every(COMMENT_EVERY_MS, () => {
+    if (hasBegun && waiting === 0) {
+      void write([":\n\n"]);
+    }
+  });
   try {
     await consume(call.answers(), async (answer) => {
-      if (comments.length === 0) {
+      if (!hasBegun) {
+        hasBegun = true;
         exchange.begin({ status: 200, fields: EVENT_FIELDS });
-        comments.push(
-          clock.every(COMMENT_EVERY_MS, () => void (waiting === 0 && write([":\n\n"]))),
-        );
       }
       await write(piecesOf(CLIENT.LiveQuery.response.decode(answer).result, ["data: ", "\n\n"]));
     });
   } catch (error) {
-    if (comments.length === 0) {
+    if (!hasBegun) {
       answerFailure(exchange, asRpcError(error), "query");
       return;
     }
     const { body } = failureOf(asRpcError(error), "query");
     await write([`event: error\ndata: ${JSON.stringify(body)}\n\n`]);
-  } finally {
-    comments[0]?.[Symbol.dispose]();
   }
   exchange.end();
 }

@@ -3,6 +3,7 @@ import { KIB, MIB } from "../../utils/byte-units.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { errorCode } from "../../utils/thrown.ts";
+import { BEAT_MS } from "../beat-clock.ts";
 
 /**
  * Garbage is collected once less than this is left of the memory limit. It must be enough for the
@@ -13,7 +14,6 @@ const HEADROOM = { bytesMax: 64 * MIB, share: 1 / 4 };
 const WATCHED_BYTES: number = 128 * MIB;
 /** A collection is repeated only after this much growth, because the rest is not garbage. */
 const GROWTH_BYTES: number = 12 * MIB;
-const BEAT_MS = 100;
 const BEATS_WHILE_FAR = 10;
 
 export interface HeadroomDependencies {
