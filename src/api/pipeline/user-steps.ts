@@ -133,13 +133,15 @@ function overtakingVisit(visit: ChargedVisit, allowance: OvertakingAllowance): V
   };
 }
 
-async function* pace(requests: Messages, context: RpcContext, current: () => UserMeter): Messages {
-  for await (const request of requests) {
-    const { calls, work } = current();
-    work.chargeRequest(request.byteLength);
-    await calls.pass(request.byteLength, context);
-    yield request;
-  }
+function pace(requests: Messages, context: RpcContext, current: () => UserMeter): Messages {
+  return relay(() => requests, {
+    map: async (request) => {
+      const { calls, work } = current();
+      work.chargeRequest(request.byteLength);
+      await calls.pass(request.byteLength, context);
+      return request;
+    },
+  });
 }
 
 /**

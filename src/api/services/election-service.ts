@@ -12,6 +12,7 @@ import {
 } from "../../grpc/rpc.ts";
 import { UntilStopped } from "../../grpc/until-stopped.ts";
 import { compareBytes } from "../../state-machine/bytes.ts";
+import { handOver } from "../../utils/relay.ts";
 import { toClientStatus } from "../lock/client-status.ts";
 import {
   LeaseQueue,
@@ -124,35 +125,55 @@ class ElectionService {
    * Streams every value that the election's current leader and each later leader proclaim, as etcd
    * does.
    */
-  async *observe(
+  observe(
     requests: AsyncIterable<v3electionpb.LeaderRequest>,
     context: RpcContext,
   ): AsyncIterable<v3electionpb.LeaderResponse.$Shape> {
+    return handOver(this.#observe(requests, context));
+  }
+
+  async *#observe(
+    requests: AsyncIterable<v3electionpb.LeaderRequest>,
+    context: RpcContext,
+  ): AsyncIterable<v3electionpb.LeaderResponse.$Shape[]> {
     const { name } = storedRequest(await onlyRequest(ELECTION.Observe.name, requests), context);
     using untilStopped = new UntilStopped(context);
     const { signal } = untilStopped;
     const { deadlineMs, caller, party, peer } = context;
-    const call = { deadlineMs, signal, caller, party, peer };
-    using reader = await this.#queue.openReader(name, call);
-    for (let seen: mvccpb.KeyValue | null = null; ; ) {
+    using reader = await this.#queue.openReader(name, { deadlineMs, signal, caller, party, peer });
+    let since = { revision: 0, signal, caller, party };
+    let leaderKey: Uint8Array | null = null;
+    let sent: Proclamation | null = null;
+    const findLeader = async (): Promise<mvccpb.KeyValue | null> => {
       const { record, revision } = await reader.first().catch(throwResumable);
-      let since = { revision, signal, caller, party };
-      let kv =
-        record === null
-          ? await this.#queue.untilPut(name, since)
-          : new KeyValue(toKeyValue(record));
-      for (; kv !== null; kv = await this.#queue.nextValue(kv.key, since)) {
-        since = { revision: Math.max(since.revision, kv.modRevision), signal, caller, party };
-        // If a compaction interrupts the watch for the election leader's next value, the leader's
-        // key is read afresh, which may return the value that was already sent. Do not send it
-        // twice.
-        if (seen === null || !isSame(kv, seen)) {
-          seen = kv;
-          yield {
-            header: this.#queue.headerAt(since.revision),
-            kv: translationOf(context).shownMessage(kv),
-          };
-        }
+      since = { ...since, revision };
+      return record === null
+        ? await this.#queue.untilPut(name, since)
+        : new KeyValue(toKeyValue(record));
+    };
+    // Only this function sees a value, so that an idle stream does not keep the last one.
+    const nextParcel = async (): Promise<v3electionpb.LeaderResponse.$Shape[]> => {
+      const kv = await (leaderKey ? this.#queue.nextValue(leaderKey, since) : findLeader());
+      if (kv === null) {
+        leaderKey = null;
+        return [];
+      }
+      // The key is copied, because it may share its memory with the value.
+      leaderKey = Uint8Array.from(kv.key);
+      since = { ...since, revision: Math.max(since.revision, kv.modRevision) };
+      // If a compaction interrupts the watch for the election leader's next value, the leader's key
+      // is read afresh, which may return the value that was already sent. Do not send it twice.
+      if (sent !== null && isSame(kv, sent)) {
+        return [];
+      }
+      sent = { key: leaderKey, modRevision: kv.modRevision };
+      const header = this.#queue.headerAt(since.revision);
+      return [{ header, kv: translationOf(context).shownMessage(kv) }];
+    };
+    for (;;) {
+      const parcel = await nextParcel();
+      if (parcel.length > 0) {
+        yield parcel;
       }
     }
   }
@@ -172,7 +193,9 @@ function throwResumable(error: unknown): never {
     : error;
 }
 
-function isSame(left: mvccpb.KeyValue, right: mvccpb.KeyValue): boolean {
+type Proclamation = Pick<mvccpb.KeyValue, "key" | "modRevision">;
+
+function isSame(left: Proclamation, right: Proclamation): boolean {
   return left.modRevision === right.modRevision && compareBytes(left.key, right.key) === 0;
 }
 

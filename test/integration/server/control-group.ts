@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { onTestFinished } from "vitest";
+import { onTestFinished, type TestContext } from "vitest";
 
 const V2_ROOT = "/sys/fs/cgroup";
 const V1_ROOT = "/sys/fs/cgroup/memory";
@@ -13,16 +13,16 @@ export interface ControlGroup {
   readonly wrapper: readonly string[];
 }
 
-/** A control group with a memory limit, as a container has; null where none can be made. */
-export function makeControlGroup(limitBytes: number): ControlGroup | null {
+/** Makes a control group with a memory limit, as a container has, or else skips the test. */
+export function makeControlGroup(limitBytes: number, skip: TestContext["skip"]): ControlGroup {
   const isV2 = existsSync(join(V2_ROOT, "cgroup.controllers"));
   const path = join(isV2 ? V2_ROOT : V1_ROOT, `raft-memory-limit-${randomUUID()}`);
   try {
     mkdirSync(path);
     onTestFinished(() => rmdirSync(path));
     writeFileSync(join(path, isV2 ? "memory.max" : "memory.limit_in_bytes"), String(limitBytes));
-  } catch {
-    return null;
+  } catch (error) {
+    skip(`a control group needs root on Linux: ${String(error)}`);
   }
   const processes = join(path, "cgroup.procs");
   return {

@@ -53,6 +53,20 @@ export class TestClient {
     });
   }
 
+  /** Sends one request on a new stream, which stays open, and returns the first response. */
+  async firstOfStream<Request, Response>(
+    method: TestMethod<Request, Response>,
+    request: Request,
+  ): Promise<Response> {
+    const stream = this.grpc.makeBidiStreamRequest(
+      method.path,
+      (message: Request) => Buffer.from(method.request.encode(message).finish()),
+      (message: Buffer) => method.response.decode(message),
+    );
+    stream.write(request);
+    return await new Promise((resolve, reject) => stream.on("data", resolve).on("error", reject));
+  }
+
   async put(key: string, value: Uint8Array | string): Promise<etcdserverpb.PutResponse> {
     return await this.unary(KV.Put, {
       key: bytes(key),

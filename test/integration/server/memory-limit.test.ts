@@ -1,5 +1,5 @@
-import { describe, expect, it, onTestFinished } from "vitest";
-import { ADMIN } from "../../../src/gen/methods.ts";
+import { describe, expect, it, onTestFinished, type TestContext } from "vitest";
+import { ADMIN, ELECTION } from "../../../src/gen/methods.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
@@ -7,16 +7,13 @@ import type { RestartHost } from "../../../src/process/memory/heap-restart.ts";
 import { TOKEN } from "../../support/raft-node-process.ts";
 import { startNode } from "../../support/test-members.ts";
 import { makeControlGroup } from "./control-group.ts";
-import { TestClient, bootstrap } from "./grpc-client.ts";
+import { TestClient, bootstrap, bytes } from "./grpc-client.ts";
+import { readAndStay } from "./open-response.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 
 describe("a node whose memory limit changes", () => {
   it("asks for a restart, and plans anew after it", async ({ skip }) => {
-    const group = makeControlGroup(512 * MIB);
-    if (group === null) {
-      skip("needs root on Linux");
-      return;
-    }
+    const group = makeControlGroup(512 * MIB, skip);
     const node = await startNode();
     const admin = new TestClient(node.addresses.admin);
     onTestFinished(() => admin.close());
@@ -49,26 +46,37 @@ describe("a node whose memory limit changes", () => {
   });
 });
 
-fullOnly?.it("keeps no event of an idle watch of the JSON API", async ({ skip }) => {
-  const group = makeControlGroup(256 * MIB);
-  if (group === null) {
-    skip("needs root on Linux");
-    return;
-  }
-  const node = await startNode({ wrapper: group.wrapper });
+/** This many copies of a large value do not fit into 256 MiB. */
+const STREAMS = 260;
+const LARGE = new Uint8Array(MIB);
+
+async function startSmallMember(skip: TestContext["skip"]) {
+  const node = await startNode({ wrapper: makeControlGroup(256 * MIB, skip).wrapper });
   await node.lead();
   const client = new TestClient(node.addresses.client);
   onTestFinished(() => client.close());
-  await client.put("k", new Uint8Array(MIB));
+  return { client, address: node.addresses.client };
+}
+
+fullOnly?.it("keeps no event of an idle watch of the JSON API", async ({ skip }) => {
+  const { client, address } = await startSmallMember(skip);
+  await client.put("k", LARGE);
   const body = JSON.stringify({ create_request: { key: btoa("k"), start_revision: 1 } });
 
-  for (let opened = 0; opened < 260; opened += 1) {
-    const url = `http://${node.addresses.client}/v3/watch`;
-    const reader = (await fetch(url, { method: "POST", body })).body!.getReader();
-    onTestFinished(() => reader.cancel());
-    for (let read = 0; read < (4 * MIB) / 3; ) {
-      read += (await reader.read()).value!.length;
-    }
+  for (let opened = 0; opened < STREAMS; opened += 1) {
+    await readAndStay(`http://${address}/v3/watch`, body, (4 * MIB) / 3);
+  }
+
+  expect((await client.put("other", "still serving")).header?.revision).toBe(3);
+});
+
+fullOnly?.it("keeps no value for an idle observer of an election", async ({ skip }) => {
+  const { client } = await startSmallMember(skip);
+  await client.put("election/1", LARGE);
+
+  for (let opened = 0; opened < STREAMS; opened += 1) {
+    const { kv } = await client.firstOfStream(ELECTION.Observe, { name: bytes("election") });
+    expect(kv?.value?.length).toBe(MIB);
   }
 
   expect((await client.put("other", "still serving")).header?.revision).toBe(3);

@@ -5,12 +5,14 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { connect } from "../../../src/client/index.ts";
+import { CLIENT } from "../../../src/gen/methods.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 import { newFolder, startNode } from "../../support/test-members.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { commandOf } from "../../support/programs.ts";
 import { makeControlGroup } from "./control-group.ts";
 import { bootstrap, TestClient } from "./grpc-client.ts";
+import { readAndStay } from "./open-response.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 /** This is a definition as tsc compiles it to CommonJS. */
@@ -293,11 +295,7 @@ describe("a member with 256 MiB and a definition", () => {
   });
 
   fullOnly?.it("stays within a real limit during a backup and large commands", async ({ skip }) => {
-    const group = makeControlGroup(256 * MIB);
-    if (group === null) {
-      skip("needs root on Linux");
-      return;
-    }
+    const group = makeControlGroup(256 * MIB, skip);
     const args = ["--command-timeout-seconds=0"];
     const { node, run, outcomeOf } = await startMember({ args, wrapper: group.wrapper });
     const count = Math.floor((4 * MIB) / 74);
@@ -325,29 +323,31 @@ describe("a member with 256 MiB and a definition", () => {
   });
 
   fullOnly?.it("keeps no result of an idle live query, over gRPC or HTTP", async ({ skip }) => {
-    const group = makeControlGroup(256 * MIB);
-    if (group === null) {
-      skip("needs root on Linux");
-      return;
-    }
+    const group = makeControlGroup(256 * MIB, skip);
     const args = ["--query-timeout-seconds=0"];
     const { node, client, outcomeOf } = await startMember({ args, wrapper: group.wrapper });
     const bytes = 5_000_000;
-    const readEvent = async (): Promise<Buffer> => {
-      const url = `http://${node.addresses.client}/watch/text`;
-      const reader = (await fetch(url, { method: "POST", body: `${bytes}` })).body!.getReader();
-      onTestFinished(() => reader.cancel());
-      for (let read = 0; read < bytes; ) {
-        read += (await reader.read()).value!.length;
-      }
-      return Buffer.from("read");
-    };
+    const url = `http://${node.addresses.client}/watch/text`;
 
     for (let opened = 0; opened < 50; opened += 1) {
       const results = client.watch(JSON.stringify({ query: "text", input: bytes - 2 }));
       const first = results[Symbol.asyncIterator]().next();
       expect(await outcomeOf(first.then(({ value }) => Buffer.from(value!)))).toHaveLength(bytes);
-      expect(await outcomeOf(readEvent())).toBe("read");
+      const event = readAndStay(url, `${bytes}`, bytes).then(() => Buffer.from("read"));
+      expect(await outcomeOf(event)).toBe("read");
+    }
+  });
+
+  fullOnly?.it("keeps no command of an idle stream of proposals", async ({ skip }) => {
+    const { wrapper } = makeControlGroup(256 * MIB, skip);
+    const { node } = await startMember({ args: ["--command-timeout-seconds=0"], wrapper });
+    const client = new TestClient(node.addresses.client);
+    onTestFinished(() => client.close());
+    const data = Buffer.from(JSON.stringify({ command: "ignore", input: "x".repeat(MIB) }));
+
+    for (let sequence = 1; sequence <= 260; sequence += 1) {
+      const { result } = await client.firstOfStream(CLIENT.ProposeStream, { sequence, data });
+      expect(Buffer.from(result).toString()).toBe('"ignored"');
     }
   });
 
