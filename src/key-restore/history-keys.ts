@@ -25,8 +25,10 @@ export async function withHistoryKeys<T>(
   async function* keys(): AsyncGenerator<TenantKey, void, void> {
     for (const page of pagesOf(sorted)) {
       for (const row of page) {
-        const { key, value, modRevision, lease } = mvccpb.KeyValue.decode(row.value);
-        yield { key, value, modRevision, lease: lease === 0 ? null : { id: lease, ttl: 0 } };
+        const record = mvccpb.KeyValue.decode(row.value);
+        const { key, value, createRevision, modRevision } = record;
+        const lease = record.lease === 0 ? null : { id: record.lease, ttl: 0 };
+        yield { key, value, createRevision, modRevision, lease };
       }
     }
   }

@@ -1,4 +1,5 @@
 import { MIB } from "../utils/byte-units.ts";
+import { queueOf } from "./queued-keys.ts";
 import type { RestoreRun } from "./restore-run.ts";
 import type { TenantCapacity } from "./tenant-capacity.ts";
 import {
@@ -87,13 +88,21 @@ async function* groupsOf(
   let changes: TenantChange[] = [];
   let bytes = 0;
   let replacedBytes = 0;
+  // A group is written at one revision, so it may contain only one key of each lock or election.
+  const queues = new Set<string>();
   for await (const change of all) {
     const size = limit.sizeOf(change);
     const isTooLarge =
       bytes + size > limit.bytesMax || replacedBytes + change.replacedBytes > GROUP_REPLACED_BYTES;
-    if (changes.length >= GROUP_KEYS || (changes.length > 0 && isTooLarge)) {
+    const queue = change.kind === "put" ? queueOf(change) : null;
+    const isQueueTaken = queue !== null && queues.has(queue);
+    if (changes.length >= GROUP_KEYS || (changes.length > 0 && isTooLarge) || isQueueTaken) {
       yield { changes, bytes };
       [changes, bytes, replacedBytes] = [[], 0, 0];
+      queues.clear();
+    }
+    if (queue !== null) {
+      queues.add(queue);
     }
     changes.push(change);
     bytes += size;

@@ -6,6 +6,7 @@ import type { TenantState } from "../snapshot-files/tenant-snapshot.ts";
 import { putStoredBytes } from "../snapshot-files/put-sizes.ts";
 import type { Int64 } from "../utils/bytes.ts";
 import { LARGE_VALUE_BYTES } from "../model/key-value.ts";
+import { QueuedPuts, queueOf } from "./queued-keys.ts";
 
 export type TenantChange =
   | ({ readonly kind: "put" } & TenantKey)
@@ -46,7 +47,7 @@ export interface Difference {
   readonly wantedLeases: ReadonlyMap<Int64, number>;
   /**
    * Yields the changes to write. Puts come first, so that an interrupted restore has deleted as
-   * little as possible.
+   * little as possible. Those of locks and elections follow the others, in the order of creation.
    */
   readonly changes: () => AsyncIterable<PlannedChange>;
 }
@@ -82,6 +83,7 @@ export async function withDifference<T>(
 ): Promise<T> {
   const { present, saved, prefix } = comparison;
   using surplus = new SortedRows(comparison);
+  using queued = new QueuedPuts(comparison);
   const isPut = new Uint8Array(saved.count);
   const replacedBytes = new Uint32Array(saved.count);
   const totals = { presentKeys: 0, puts: 0, deletions: 0, savedBytes: 0, addedBytes: 0 };
@@ -121,8 +123,12 @@ export async function withDifference<T>(
       Buffer.compare(old.value, wanted.value) === 0;
     if (!isSame) {
       comparison.checkPut?.(wanted);
-      isPut[index] = 1;
-      replacedBytes[index] = oldBytes;
+      if (queueOf(wanted) === null) {
+        isPut[index] = 1;
+        replacedBytes[index] = oldBytes;
+      } else {
+        await queued.add({ ...wanted, replacedBytes: oldBytes });
+      }
       totals.puts += 1;
       totals.addedBytes += storedBytesOf(prefix, put);
       volumeBytes += volumeBytesOf(prefix, put);
@@ -130,6 +136,7 @@ export async function withDifference<T>(
     index += 1;
   }
   const deleted = await surplus.finish();
+  const queuedPuts = await queued.finish(wantedLeases);
   async function* changes(): AsyncGenerator<PlannedChange, void, void> {
     let at = 0;
     for await (const key of totals.puts === 0 ? [] : saved.keys()) {
@@ -137,6 +144,9 @@ export async function withDifference<T>(
         yield { kind: "put", ...key, replacedBytes: replacedBytes[at] ?? 0 };
       }
       at += 1;
+    }
+    for (const put of queuedPuts()) {
+      yield { kind: "put", ...put };
     }
     for (const page of pagesOf(deleted)) {
       for (const { key, value } of page) {

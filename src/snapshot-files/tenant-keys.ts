@@ -37,6 +37,7 @@ const NAMES_SHOWN_MAX = 10;
 export interface TenantKey {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
+  readonly createRevision: number;
   readonly modRevision: number;
   /** The key's lease, with its time to live in seconds, or null if the key has none. */
   readonly lease: { readonly id: LeaseId; readonly ttl: number } | null;
@@ -165,8 +166,9 @@ async function withKeys<T>(
       for await (const page of range.pages(0)) {
         for (const record of page) {
           const lease = record.lease === 0 ? null : leaseIn(leaseOf(record));
-          const { value, modRevision } = record;
-          yield { key: record.key.subarray(prefix.length), value, modRevision, lease };
+          const { value, createRevision, modRevision } = record;
+          const key = record.key.subarray(prefix.length);
+          yield { key, value, createRevision, modRevision, lease };
         }
       }
     }

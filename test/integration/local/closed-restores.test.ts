@@ -114,6 +114,38 @@ describe("a restore that closes its tenant", () => {
     expect(await run("tenant", "restore", "ann")).toMatchObject(failure(64, "TENANT FILE"));
   });
 
+  it("keeps the order of the clients that wait for a lock", async () => {
+    const { raftctl, run } = await asRoot(shared);
+    await shared.users.put({ name: "locks" }, { password: "secret" });
+    const tenant = await shared.logIn("locks", "secret");
+    const queued = { "a/b": 11, "z/c": 12, "a/5": 5, "z/5": 5, "a/1": 1 };
+    for (const id of new Set(Object.values(queued))) {
+      await tenant.grant(id);
+    }
+    for (const [key, id] of Object.entries(queued)) {
+      await tenant.put(key, "", id);
+    }
+    // A new value does not change the leader's place.
+    await tenant.put("a/b", "proclaimed", 11);
+    const file = join(raftctl.root, "saved");
+    await done(run("tenant", "save", "locks", file));
+    const codecs = [pb.DeleteRangeRequest, pb.DeleteRangeResponse] as const;
+    const all = { key: latin1("a"), rangeEnd: latin1("zz") };
+
+    for (const login of [[], ["--login=locks:secret"]]) {
+      await tenant.call("etcdserverpb.KV/DeleteRange", codecs, all);
+      await done(run("tenant", "restore", "locks", file, "--yes", ...login));
+
+      const { kvs } = await tenant.range(all);
+      const first = Math.min(...kvs.map((kv) => kv.createRevision ?? 0));
+      const places = kvs.map(
+        (kv) => `${Buffer.from(kv.key!).toString()} ${kv.createRevision! - first}`,
+      );
+      expect(places).toEqual(["a/1 2", "a/5 1", "a/b 0", "z/5 1", "z/c 0"]);
+      expect(await leasedKeys(tenant, 11)).toEqual(["a/b"]);
+    }
+  });
+
   it("can only be repeated once the earlier keys are compacted", async () => {
     const { run } = await asRoot(shared);
     const { tenant, file } = await killRestore("bob");
