@@ -1,5 +1,6 @@
+import type { FairBudget } from "../../fairness/fair-budget.ts";
 import { ELECTION } from "../../gen/methods.ts";
-import { mvccpb, v3electionpb } from "../../gen/proto.js";
+import { v3electionpb } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import {
   checkSignedInteger,
@@ -11,8 +12,8 @@ import {
   unaryMethod,
 } from "../../grpc/rpc.ts";
 import { UntilStopped } from "../../grpc/until-stopped.ts";
-import { compareBytes } from "../../state-machine/bytes.ts";
 import { handOver } from "../../utils/relay.ts";
+import { ResponseRoom } from "../limits/response-room.ts";
 import { toClientStatus } from "../lock/client-status.ts";
 import {
   LeaseQueue,
@@ -20,13 +21,19 @@ import {
   type QueueOptions,
   storedRequest,
 } from "../lock/lease-queue.ts";
+import { ObservedValues } from "../lock/observed-values.ts";
 import type { QueueDependencies } from "../lock/queue-reader.ts";
 import { toKeyValue } from "../kv/range-response.ts";
 import { resumable } from "../resumable-stream.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { translationOf } from "../tenants/key-translation.ts";
+import { COUNTED_BYTES_MIN } from "./row-queries.ts";
 
-const { KeyValue } = mvccpb;
+type LeaderResponse = v3electionpb.LeaderResponse.$Shape;
+
+export interface ElectionDependencies extends QueueDependencies {
+  readonly rangeBudget: FairBudget;
+}
 
 /** These error texts come from etcd's client library, on which etcd's Election service is built. */
 const NO_LEADER = "election: no leader";
@@ -50,9 +57,9 @@ export const registration: ServiceRegistration = {
  */
 export function createElectionService(
   options: QueueOptions,
-  dependencies: QueueDependencies,
+  dependencies: ElectionDependencies,
 ): RpcService {
-  const elections = new ElectionService(new LeaseQueue(options, dependencies));
+  const elections = new ElectionService(new LeaseQueue(options, dependencies), dependencies);
   return {
     name: ELECTION.name,
     toStatus: toClientStatus,
@@ -72,8 +79,10 @@ export function createElectionService(
 
 class ElectionService {
   readonly #queue: LeaseQueue;
+  readonly #dependencies: ElectionDependencies;
 
-  constructor(queue: LeaseQueue) {
+  constructor(queue: LeaseQueue, dependencies: ElectionDependencies) {
+    this.#dependencies = dependencies;
     this.#queue = queue;
   }
 
@@ -122,56 +131,51 @@ class ElectionService {
   }
 
   /**
-   * Streams every value that the election's current leader and each later leader proclaim, as etcd
-   * does.
+   * Streams the values that the election's leader proclaims, and then those of whoever leads next.
+   * As in etcd, a client that falls behind misses the leaders that have already resigned.
    */
   observe(
     requests: AsyncIterable<v3electionpb.LeaderRequest>,
     context: RpcContext,
-  ): AsyncIterable<v3electionpb.LeaderResponse.$Shape> {
+  ): AsyncIterable<LeaderResponse> {
     return handOver(this.#observe(requests, context));
   }
 
   async *#observe(
     requests: AsyncIterable<v3electionpb.LeaderRequest>,
     context: RpcContext,
-  ): AsyncIterable<v3electionpb.LeaderResponse.$Shape[]> {
+  ): AsyncIterable<LeaderResponse[]> {
     const { name } = storedRequest(await onlyRequest(ELECTION.Observe.name, requests), context);
     using untilStopped = new UntilStopped(context);
     const { signal } = untilStopped;
     const { deadlineMs, caller, party, peer } = context;
     using reader = await this.#queue.openReader(name, { deadlineMs, signal, caller, party, peer });
-    let since = { revision: 0, signal, caller, party };
-    let leaderKey: Uint8Array | null = null;
-    let sent: Proclamation | null = null;
-    const findLeader = async (): Promise<mvccpb.KeyValue | null> => {
-      const { record, revision } = await reader.first().catch(throwResumable);
-      since = { ...since, revision };
-      return record === null
-        ? await this.#queue.untilPut(name, since)
-        : new KeyValue(toKeyValue(record));
-    };
-    // Only this function sees a value, so that an idle stream does not keep the last one.
-    const nextParcel = async (): Promise<v3electionpb.LeaderResponse.$Shape[]> => {
-      const kv = await (leaderKey ? this.#queue.nextValue(leaderKey, since) : findLeader());
+    const values = new ObservedValues(
+      { name, signal, caller, party },
+      { queue: this.#queue, reader },
+    );
+    const { rangeBudget: budget, clock } = this.#dependencies;
+    // Only this function sees a value, so that a stream that is idle or waits keeps none.
+    const nextParcel = async (room: ResponseRoom): Promise<LeaderResponse[] | null> => {
+      const kv = await values.peek().catch(throwResumable);
       if (kv === null) {
-        leaderKey = null;
         return [];
       }
-      // The key is copied, because it may share its memory with the value.
-      leaderKey = Uint8Array.from(kv.key);
-      since = { ...since, revision: Math.max(since.revision, kv.modRevision) };
-      // If a compaction interrupts the watch for the election leader's next value, the leader's key
-      // is read afresh, which may return the value that was already sent. Do not send it twice.
-      if (sent !== null && isSame(kv, sent)) {
-        return [];
+      const bytes = kv.key.byteLength + kv.value.byteLength;
+      if (bytes < COUNTED_BYTES_MIN) {
+        room.release();
+      } else if (!room.hold(bytes)) {
+        return null;
       }
-      sent = { key: leaderKey, modRevision: kv.modRevision };
-      const header = this.#queue.headerAt(since.revision);
+      const header = this.#queue.headerAt(values.take(kv));
       return [{ header, kv: translationOf(context).shownMessage(kv) }];
     };
     for (;;) {
-      const parcel = await nextParcel();
+      using room = new ResponseRoom(context, { budget, clock });
+      let parcel = await nextParcel(room);
+      for (; parcel === null; parcel = await nextParcel(room)) {
+        await room.wait({ signal, deadlineMs });
+      }
       if (parcel.length > 0) {
         yield parcel;
       }
@@ -191,12 +195,6 @@ function throwResumable(error: unknown): never {
   throw error instanceof RpcError && error.code === RPC_CODE.RESOURCE_EXHAUSTED
     ? new RpcError(RPC_CODE.UNAVAILABLE, error.message, { trailers: error.trailers })
     : error;
-}
-
-type Proclamation = Pick<mvccpb.KeyValue, "key" | "modRevision">;
-
-function isSame(left: Proclamation, right: Proclamation): boolean {
-  return left.modRevision === right.modRevision && compareBytes(left.key, right.key) === 0;
 }
 
 /** @throws RpcError if the request names no leader. */

@@ -1,9 +1,8 @@
 import { createHash } from "node:crypto";
-import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
+import type { FairBudget } from "../../fairness/fair-budget.ts";
 import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
-import { evictIfUnread } from "../../grpc/unread-limit.ts";
 import { nameOfCaller } from "../../model/caller.ts";
 import type { LiveQuery, QueryAnswer } from "../../state-machine/row-inspection.ts";
 import { LIVE_REQUEST_BYTES_MAX } from "../../state-machine/rows/checks.ts";
@@ -12,6 +11,7 @@ import type { Clock } from "../../utils/clock.ts";
 import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
 import { handOver } from "../../utils/relay.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
+import { ResponseRoom } from "../limits/response-room.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { PolledStreams } from "../polled-streams.ts";
@@ -22,10 +22,10 @@ import { COUNTED_BYTES_MIN } from "./row-queries.ts";
 const LOOK_INTERVAL_MS = 200;
 /** A normal election is shorter than this, and should not make all clients reconnect. */
 const LEADERLESS_MAX_MS = 3000;
-/** A client that leaves a result unread for this long loses its call once memory is short. */
-const UNREAD_MS_MAX = 5000;
 /** Unread small results may take this share of the budget's size before they count towards it. */
 const SMALL_RESULTS_SHARE = 1 / 4;
+/** A larger result is treated as small if it needs at most this share of what is left for those. */
+const MEDIUM_RESULT_SHARE = 1 / 16;
 
 export interface LiveQueryDependencies {
   readonly access: NodeAccess;
@@ -37,7 +37,7 @@ interface Stream {
   fail(reason: unknown): void;
 }
 
-type Answer = QueryAnswer & { readonly memory: Disposable | null };
+type Answer = QueryAnswer & { readonly small: Disposable | null };
 
 /**
  * Serves live queries. A query runs only when its client has read the previous result, so a slow
@@ -121,8 +121,10 @@ export class LiveQueryStreams {
     query: LiveQuery,
     { context, sent }: { readonly context: RpcContext; readonly sent: { hash: string } },
   ): AsyncGenerator<raft.v1.QueryResponse.$Shape[], void, void> {
-    const { index, result, memory } = await this.#run(query, context);
-    using _held = memory;
+    const { liveBudget: budget, clock } = this.#dependencies;
+    using room = budget === undefined ? null : new ResponseRoom(context, { budget, clock });
+    const { index, result, small } = await this.#run(query, context, room);
+    using _held = small;
     const hash = createHash("sha256").update(result).digest("base64");
     if (hash !== sent.hash) {
       sent.hash = hash;
@@ -158,77 +160,39 @@ export class LiveQueryStreams {
     };
   }
 
-  /**
-   * Runs the query once it is its turn. If there is no memory for the result, it is dropped, and
-   * the query runs again when there is some.
-   */
-  async #run(query: LiveQuery, context: RpcContext): Promise<Answer> {
-    const { liveBudget } = this.#dependencies;
+  /** Runs the query once it is its turn, and again if there was no memory for the result. */
+  async #run(query: LiveQuery, context: RpcContext, room: ResponseRoom | null): Promise<Answer> {
     const { party, signal } = context;
-    for (let isFirst = true; ; isFirst = false) {
-      const answer = await this.#rounds.run({
-        query,
-        party,
-        signal,
-        roomIn: isFirst ? undefined : liveBudget,
-        take: (ran) => this.#hold(ran, { context, hasRoom: !isFirst }),
-      });
+    const take = (ran: QueryAnswer): Answer | null => {
+      const bytes = ran.result.byteLength;
+      const small = this.#holdIfSmall(bytes);
+      if (small !== null) {
+        room?.release();
+      } else if (room?.hold(bytes) === false) {
+        return null;
+      }
+      return { ...ran, small };
+    };
+    for (;;) {
+      const answer = await this.#rounds.run({ query, party, signal, take });
       if (answer !== null) {
         return answer;
       }
-      const room = await liveBudget?.take(context.party, 1, context).catch((error: unknown) => {
-        throw error instanceof BudgetError ? unavailable(error.message) : error;
-      });
-      room?.release();
+      await room?.wait(context);
     }
-  }
-
-  /** Counts the memory of a result, or returns null if there is none for it. */
-  #hold(
-    ran: QueryAnswer,
-    { context, hasRoom }: { readonly context: RpcContext; readonly hasRoom: boolean },
-  ): Answer | null {
-    const budget = this.#dependencies.liveBudget;
-    if (budget === undefined) {
-      return { ...ran, memory: null };
-    }
-    const bytes = ran.result.byteLength;
-    const small = this.#holdIfSmall(bytes, budget);
-    if (small === null && !hasRoom && budget.roomFor(context.party) < 1) {
-      return null;
-    }
-    return { ...ran, memory: small ?? this.#reserveUntilRead(bytes, budget, context) };
   }
 
   /** Small results have memory of their own, so that unread large ones do not delay them. */
-  #holdIfSmall(bytes: number, budget: FairBudget): Disposable | null {
-    const bytesMax = SMALL_RESULTS_SHARE * budget.options.capacity;
-    if (bytes >= COUNTED_BYTES_MIN || this.#smallBytes + bytes > bytesMax) {
+  #holdIfSmall(bytes: number): Disposable | null {
+    const bytesMax = SMALL_RESULTS_SHARE * (this.#dependencies.liveBudget?.options.capacity ?? 0);
+    const freeBytes = bytesMax - this.#smallBytes;
+    if (bytes > freeBytes * (bytes < COUNTED_BYTES_MIN ? 1 : MEDIUM_RESULT_SHARE)) {
       return null;
     }
     this.#smallBytes += bytes;
     return {
       [Symbol.dispose]: () => {
         this.#smallBytes -= bytes;
-      },
-    };
-  }
-
-  /** A client that does not read must not keep the memory that the results of others need. */
-  #reserveUntilRead(bytes: number, budget: FairBudget, context: RpcContext): Disposable {
-    const reservation = budget.reserve(context.party, bytes);
-    const { clock } = this.#dependencies;
-    const eviction = evictIfUnread(context, reservation, clock);
-    const timer = clock.every(UNREAD_MS_MAX, () => {
-      if (budget.waiting > 0) {
-        context.endUnread("evictedResponse");
-      }
-    });
-    return {
-      [Symbol.dispose]: () => {
-        timer[Symbol.dispose]();
-        eviction[Symbol.dispose]();
-        reservation.release();
       },
     };
   }

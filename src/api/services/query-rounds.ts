@@ -1,4 +1,3 @@
-import type { FairBudget } from "../../fairness/fair-budget.ts";
 import { FairQueue } from "../../fairness/fair-queue.ts";
 import type { Party } from "../../fairness/party.ts";
 import type { PendingQuery, QueryAnswer } from "../../state-machine/row-inspection.ts";
@@ -16,15 +15,14 @@ export interface QueryJob<Result> {
   readonly party: Party;
   /** A query is not run for a client that has gone. */
   readonly signal: AbortSignal;
-  /** If the party has no room in this budget, the query is not run, and the result is null. */
-  readonly roomIn?: FairBudget | undefined;
   /** Is called before any other query runs, so that it can count the answer's memory. */
   readonly take: (answer: QueryAnswer) => Result;
 }
 
 interface Waiting {
   readonly job: Omit<QueryJob<unknown>, "take">;
-  readonly settle: (answer: (() => QueryAnswer) | null) => void;
+  readonly settle: (answer: () => QueryAnswer) => void;
+  readonly reject: (reason: unknown) => void;
 }
 
 /**
@@ -54,17 +52,17 @@ export class QueryRounds {
     this.#later = dependencies.later;
   }
 
-  run<Result>(job: QueryJob<Result>): Promise<Result | null> {
+  run<Result>(job: QueryJob<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
       const settle: Waiting["settle"] = (answer) => {
         try {
           job.signal.throwIfAborted();
-          resolve(answer && job.take(answer()));
+          resolve(job.take(answer()));
         } catch (error) {
           reject(error);
         }
       };
-      this.#waiting.push(job.party, { job, settle });
+      this.#waiting.push(job.party, { job, settle, reject });
       this.#schedule();
     });
   }
@@ -82,12 +80,11 @@ export class QueryRounds {
 
   #runRound(): void {
     const taken = [...this.#next, ...this.#waiting.shiftUpTo(this.#width - this.#next.length)];
-    const ready = taken.filter(({ job: { signal, roomIn, party }, settle }) => {
-      const mayRun = !signal.aborted && (roomIn?.roomFor(party) ?? 1) >= 1;
-      if (!mayRun) {
-        settle(null);
+    const ready = taken.filter(({ job: { signal }, reject }) => {
+      if (signal.aborted) {
+        reject(signal.reason);
       }
-      return mayRun;
+      return !signal.aborted;
     });
     const answers = ready.length === 0 ? [] : this.#answer(ready.map(({ job }) => job.query));
     for (const [at, answer] of answers.entries()) {

@@ -60,7 +60,7 @@ export class RowQueries {
       if (answer instanceof Uint8Array) {
         return answer;
       }
-      reservation = budget ? await reserveResponse(budget, answer ?? 0, { context, limit }) : null;
+      reservation = budget ? await reserveResponse(budget, answer, { context, limit }) : null;
     }
   }
 }

@@ -1,3 +1,4 @@
+import { on } from "node:events";
 import {
   type ChannelCredentials,
   Client,
@@ -53,18 +54,19 @@ export class TestClient {
     });
   }
 
-  /** Sends one request on a new stream, which stays open, and returns the first response. */
-  async firstOfStream<Request, Response>(
+  /** Sends one request on a new stream, which stays open, and returns its responses. */
+  openStream<Request, Response>(
     method: TestMethod<Request, Response>,
     request: Request,
-  ): Promise<Response> {
+  ): AsyncIterator<Response> {
     const stream = this.grpc.makeBidiStreamRequest(
       method.path,
       (message: Request) => Buffer.from(method.request.encode(message).finish()),
       (message: Buffer) => method.response.decode(message),
     );
     stream.write(request);
-    return await new Promise((resolve, reject) => stream.on("data", resolve).on("error", reject));
+    const responses = on(stream, "data");
+    return { next: async () => ({ value: (await responses.next()).value[0] }) };
   }
 
   async put(key: string, value: Uint8Array | string): Promise<etcdserverpb.PutResponse> {

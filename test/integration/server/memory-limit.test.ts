@@ -70,14 +70,19 @@ fullOnly?.it("keeps no event of an idle watch of the JSON API", async ({ skip })
   expect((await client.put("other", "still serving")).header?.revision).toBe(3);
 });
 
-fullOnly?.it("keeps no value for an idle observer of an election", async ({ skip }) => {
+fullOnly?.it("sends large values to many observers of an election", async ({ skip }) => {
   const { client } = await startSmallMember(skip);
   await client.put("election/1", LARGE);
 
+  const observers = [];
   for (let opened = 0; opened < STREAMS; opened += 1) {
-    const { kv } = await client.firstOfStream(ELECTION.Observe, { name: bytes("election") });
-    expect(kv?.value?.length).toBe(MIB);
+    const responses = client.openStream(ELECTION.Observe, { name: bytes("election") });
+    expect((await responses.next()).value.kv.value.length).toBe(MIB);
+    observers.push(responses);
   }
 
-  expect((await client.put("other", "still serving")).header?.revision).toBe(3);
+  await client.put("election/1", LARGE);
+
+  const revisions = observers.map(async (one) => (await one.next()).value.kv.modRevision);
+  expect(await Promise.all(revisions)).toEqual(observers.map(() => 3));
 });

@@ -346,8 +346,8 @@ describe("a member with 256 MiB and a definition", () => {
     const data = Buffer.from(JSON.stringify({ command: "ignore", input: "x".repeat(MIB) }));
 
     for (let sequence = 1; sequence <= 260; sequence += 1) {
-      const { result } = await client.firstOfStream(CLIENT.ProposeStream, { sequence, data });
-      expect(Buffer.from(result).toString()).toBe('"ignored"');
+      const { value } = await client.openStream(CLIENT.ProposeStream, { sequence, data }).next();
+      expect(Buffer.from(value.result).toString()).toBe('"ignored"');
     }
   });
 

@@ -1,5 +1,6 @@
 import { onTestFinished } from "vitest";
 import { createElectionService } from "../../../../src/api/services/election-service.ts";
+import { FairBudget } from "../../../../src/fairness/fair-budget.ts";
 import { createLockService } from "../../../../src/api/services/lock-service.ts";
 import { UserMeters } from "../../../../src/api/tenants/user-meters.ts";
 import type { WatchHub } from "../../../../src/api/watch/watch-hub.ts";
@@ -112,9 +113,16 @@ export class LockDriver {
         { fairness: fakeFairness(clock), yieldToIo },
       ),
     };
+    const rangeBudget = new FairBudget(
+      { name: "memory", unit: "bytes", capacity: MIB },
+      fakeFairness(clock),
+    );
     this.hub = dependencies.hubs.of(kv.machine);
     this.locks = createLockService({ requestTimeoutMs: 1000 }, dependencies);
-    this.elections = createElectionService({ requestTimeoutMs: 1000 }, dependencies);
+    this.elections = createElectionService(
+      { requestTimeoutMs: 1000 },
+      { ...dependencies, rangeBudget },
+    );
   }
 
   /** Grants the leases from 1 to `leases`. The driver closes by itself after the test. */

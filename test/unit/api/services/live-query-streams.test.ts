@@ -1,9 +1,7 @@
 import { expect, it, vi } from "vitest";
 import type { ApplicationPort } from "../../../../src/api/node-access.ts";
 import { LiveQueryStreams } from "../../../../src/api/services/live-query-streams.ts";
-import { FairBudget, PATIENCE_MS } from "../../../../src/fairness/fair-budget.ts";
-import { createParty, type Party } from "../../../../src/fairness/party.ts";
-import { UNREAD_MS } from "../../../../src/grpc/unread-limit.ts";
+import { FairBudget } from "../../../../src/fairness/fair-budget.ts";
 import type { NodeStatus } from "../../../../src/node.ts";
 import type { RowInspection } from "../../../../src/state-machine/row-inspection.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
@@ -14,7 +12,7 @@ import { fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
 const CAPACITY = 100_000;
 
 /** A member whose only query returns as many bytes as its request says. */
-function startMember({ countMax = 100 } = {}) {
+function startMember({ countMax = 100, capacity = CAPACITY } = {}) {
   const clock = new ManualClock();
   const status = { applied: 1, serving: { kind: "serving" }, leader: 1 as number | null };
   const follow: RowInspection["follow"] = (request) => ({
@@ -26,7 +24,7 @@ function startMember({ countMax = 100 } = {}) {
     application: { rows: { follow } } as ApplicationPort,
   });
   const liveBudget = new FairBudget(
-    { name: "memory", unit: "bytes", capacity: CAPACITY },
+    { name: "memory", unit: "bytes", capacity },
     fakeFairness(clock),
   );
   const streams = new LiveQueryStreams(
@@ -40,10 +38,10 @@ function startMember({ countMax = 100 } = {}) {
     }
   };
   /** Opens a live query whose client never finishes reading the first result. */
-  const open = async (bytes: number, options: { readonly party?: Party } = {}) => {
-    const context = fakeContext({ deadlineMs: Infinity, ...options });
+  const open = async (bytes: number) => {
+    const context = fakeContext({ deadlineMs: Infinity });
     const results = streams.serve(Buffer.from(`${bytes}`), context)[Symbol.asyncIterator]();
-    const query = { results, context, outcome: "waiting" };
+    const query = { results, outcome: "waiting" };
     void results.next().then(
       () => (query.outcome = "answered"),
       (error: unknown) => (query.outcome = String(error)),
@@ -89,15 +87,26 @@ it("limits the memory of unread small results too", async () => {
   expect((await open(10_000)).outcome).toBe("answered");
 });
 
-it("takes a user's unread result back as soon as another user needs the memory", async () => {
-  const { clock, open } = startMember();
-  const unread = await open(CAPACITY, { party: createParty("user", "frozen") });
-  const ended = vi.spyOn(unread.context, "endUnread");
-  clock.advance(UNREAD_MS.evictedResponse + PATIENCE_MS);
-  expect(ended).not.toHaveBeenCalled();
+it("lets no large result pass one that is already waiting", async () => {
+  const { open, settle } = startMember();
+  const [first, second] = [await open(CAPACITY / 2), await open(CAPACITY / 2)];
+  const waiting = await open(CAPACITY);
+  await first.results.return?.();
 
-  await open(20_000, { party: createParty("user", "reading") });
-  clock.advance(PATIENCE_MS);
+  const later = await open(20_000);
 
-  expect(ended).toHaveBeenCalledExactlyOnceWith("evictedResponse");
+  expect([waiting.outcome, later.outcome]).toEqual(["waiting", "waiting"]);
+  await second.results.return?.();
+  await settle();
+  expect([waiting.outcome, later.outcome]).toEqual(["answered", "waiting"]);
+});
+
+it("lets results of medium size pass too, but keeps memory for the smallest", async () => {
+  const capacity = 64 * 20_000;
+  const { open } = startMember({ capacity });
+  await open(capacity);
+
+  const queries = [await open(20_000), await open(20_000), await open(16_000)];
+
+  expect(queries.map(({ outcome }) => outcome)).toEqual(["answered", "waiting", "answered"]);
 });

@@ -1,0 +1,53 @@
+import { expect, it, vi } from "vitest";
+import { ResponseRoom } from "../../../../src/api/limits/response-room.ts";
+import { FairBudget, PATIENCE_MS } from "../../../../src/fairness/fair-budget.ts";
+import { createParty, type PartyKind } from "../../../../src/fairness/party.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { fakeFairness } from "../../../support/service-fakes.ts";
+
+const CAPACITY = 1000;
+const NO_LIMIT = { signal: new AbortController().signal, deadlineMs: Infinity };
+
+function createBudget() {
+  const clock = new ManualClock();
+  const budget = new FairBudget(
+    { name: "memory", unit: "bytes", capacity: CAPACITY },
+    fakeFairness(clock),
+  );
+  const open = (kind: PartyKind) => {
+    const endUnread = vi.fn();
+    const room = new ResponseRoom({ party: createParty(kind, kind), endUnread }, { budget, clock });
+    return Object.assign(room, { endUnread });
+  };
+  return { clock, budget, open };
+}
+
+it.each([
+  ["user", PATIENCE_MS],
+  ["connection", 5000],
+] as const)("ends the unread stream of a %s only once others wait", (kind, graceMs) => {
+  const { clock, open } = createBudget();
+  const [unread, other] = [open(kind), open(kind)];
+  expect([unread.hold(CAPACITY), other.hold(1)]).toEqual([true, false]);
+  clock.advance(60_000);
+
+  void other.wait(NO_LIMIT);
+
+  clock.advance(graceMs - 1);
+  expect(unread.endUnread).not.toHaveBeenCalled();
+  clock.advance(1);
+  expect(unread.endUnread).toHaveBeenCalledExactlyOnceWith("evictedResponse");
+});
+
+it("lets only one of the responses that grew during their wait overdraw the budget", async () => {
+  const { budget, open } = createBudget();
+  const [full, ...rooms] = [open("connection"), open("connection"), open("connection")];
+  full.hold(CAPACITY);
+  expect(rooms.map((room) => room.hold(10))).toEqual([false, false]);
+  const waits = rooms.map((room) => room.wait(NO_LIMIT));
+  full.release();
+  await Promise.all(waits);
+
+  expect(rooms.map((room) => room.hold(CAPACITY))).toEqual([true, false]);
+  expect(budget.used).toBe(CAPACITY);
+});
