@@ -13,7 +13,7 @@ import {
 } from "../../grpc/rpc.ts";
 import { UntilStopped } from "../../grpc/until-stopped.ts";
 import { handOver } from "../../utils/relay.ts";
-import { ResponseRoom } from "../limits/response-room.ts";
+import { type ResponseMemory, ResponseRoom, SmallResponses } from "../limits/response-room.ts";
 import { toClientStatus } from "../lock/client-status.ts";
 import {
   LeaseQueue,
@@ -27,7 +27,6 @@ import { toKeyValue } from "../kv/range-response.ts";
 import { resumable } from "../resumable-stream.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { translationOf } from "../tenants/key-translation.ts";
-import { COUNTED_BYTES_MIN } from "./row-queries.ts";
 
 type LeaderResponse = v3electionpb.LeaderResponse.$Shape;
 
@@ -79,10 +78,10 @@ export function createElectionService(
 
 class ElectionService {
   readonly #queue: LeaseQueue;
-  readonly #dependencies: ElectionDependencies;
+  readonly #memory: ResponseMemory;
 
-  constructor(queue: LeaseQueue, dependencies: ElectionDependencies) {
-    this.#dependencies = dependencies;
+  constructor(queue: LeaseQueue, { rangeBudget: budget, clock }: ElectionDependencies) {
+    this.#memory = { budget, small: new SmallResponses(budget), clock };
     this.#queue = queue;
   }
 
@@ -154,24 +153,20 @@ class ElectionService {
       { name, signal, caller, party },
       { queue: this.#queue, reader },
     );
-    const { rangeBudget: budget, clock } = this.#dependencies;
     // Only this function sees a value, so that a stream that is idle or waits keeps none.
     const nextParcel = async (room: ResponseRoom): Promise<LeaderResponse[] | null> => {
       const kv = await values.peek().catch(throwResumable);
       if (kv === null) {
         return [];
       }
-      const bytes = kv.key.byteLength + kv.value.byteLength;
-      if (bytes < COUNTED_BYTES_MIN) {
-        room.release();
-      } else if (!room.hold(bytes)) {
+      if (!room.hold(kv.key.byteLength + kv.value.byteLength)) {
         return null;
       }
       const header = this.#queue.headerAt(values.take(kv));
       return [{ header, kv: translationOf(context).shownMessage(kv) }];
     };
     for (;;) {
-      using room = new ResponseRoom(context, { budget, clock });
+      using room = new ResponseRoom(context, this.#memory);
       let parcel = await nextParcel(room);
       for (; parcel === null; parcel = await nextParcel(room)) {
         await room.wait({ signal, deadlineMs });

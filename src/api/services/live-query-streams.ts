@@ -11,21 +11,16 @@ import type { Clock } from "../../utils/clock.ts";
 import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
 import { handOver } from "../../utils/relay.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
-import { ResponseRoom } from "../limits/response-room.ts";
+import { type ResponseMemory, ResponseRoom, SmallResponses } from "../limits/response-room.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { PolledStreams } from "../polled-streams.ts";
 import { checkServedState } from "../served-state.ts";
 import { QueryRounds } from "./query-rounds.ts";
-import { COUNTED_BYTES_MIN } from "./row-queries.ts";
 
 const LOOK_INTERVAL_MS = 200;
 /** A normal election is shorter than this, and should not make all clients reconnect. */
 const LEADERLESS_MAX_MS = 3000;
-/** Unread small results may take this share of the budget's size before they count towards it. */
-const SMALL_RESULTS_SHARE = 1 / 4;
-/** A larger result is treated as small if it needs at most this share of what is left for those. */
-const MEDIUM_RESULT_SHARE = 1 / 16;
 
 export interface LiveQueryDependencies {
   readonly access: NodeAccess;
@@ -37,8 +32,6 @@ interface Stream {
   fail(reason: unknown): void;
 }
 
-type Answer = QueryAnswer & { readonly small: Disposable | null };
-
 /**
  * Serves live queries. A query runs only when its client has read the previous result, so a slow
  * client holds one result, and skips those that it had no time for.
@@ -48,10 +41,10 @@ export class LiveQueryStreams {
   readonly #dependencies: LiveQueryDependencies;
   readonly #open: PolledStreams<Stream>;
   readonly #rounds: QueryRounds;
+  readonly #memory: ResponseMemory | null;
   readonly #countMax: number;
   /** This includes streams that have failed, which hold their memory until their client reads. */
   #count = 0;
-  #smallBytes = 0;
   #leaderSeenMs = 0;
 
   constructor(
@@ -62,7 +55,8 @@ export class LiveQueryStreams {
     this.#countMax = options.countMax ?? queryMemoryOfHeap().liveQueriesMax;
     this.#dependencies = dependencies;
     this.#open = new PolledStreams(LOOK_INTERVAL_MS, dependencies.clock, () => this.#look());
-    const { access, clock } = dependencies;
+    const { access, clock, liveBudget: budget } = dependencies;
+    this.#memory = budget ? { budget, small: new SmallResponses(budget), clock } : null;
     this.#rounds = new QueryRounds({ access, clock, later: (round) => void clock.after(0, round) });
   }
 
@@ -121,10 +115,8 @@ export class LiveQueryStreams {
     query: LiveQuery,
     { context, sent }: { readonly context: RpcContext; readonly sent: { hash: string } },
   ): AsyncGenerator<raft.v1.QueryResponse.$Shape[], void, void> {
-    const { liveBudget: budget, clock } = this.#dependencies;
-    using room = budget === undefined ? null : new ResponseRoom(context, { budget, clock });
-    const { index, result, small } = await this.#run(query, context, room);
-    using _held = small;
+    using room = this.#memory && new ResponseRoom(context, this.#memory);
+    const { index, result } = await this.#run(query, context, room);
     const hash = createHash("sha256").update(result).digest("base64");
     if (hash !== sent.hash) {
       sent.hash = hash;
@@ -161,18 +153,14 @@ export class LiveQueryStreams {
   }
 
   /** Runs the query once it is its turn, and again if there was no memory for the result. */
-  async #run(query: LiveQuery, context: RpcContext, room: ResponseRoom | null): Promise<Answer> {
+  async #run(
+    query: LiveQuery,
+    context: RpcContext,
+    room: ResponseRoom | null,
+  ): Promise<QueryAnswer> {
     const { party, signal } = context;
-    const take = (ran: QueryAnswer): Answer | null => {
-      const bytes = ran.result.byteLength;
-      const small = this.#holdIfSmall(bytes);
-      if (small !== null) {
-        room?.release();
-      } else if (room?.hold(bytes) === false) {
-        return null;
-      }
-      return { ...ran, small };
-    };
+    const take = (ran: QueryAnswer): QueryAnswer | null =>
+      room?.hold(ran.result.byteLength) === false ? null : ran;
     for (;;) {
       const answer = await this.#rounds.run({ query, party, signal, take });
       if (answer !== null) {
@@ -180,21 +168,6 @@ export class LiveQueryStreams {
       }
       await room?.wait(context);
     }
-  }
-
-  /** Small results have memory of their own, so that unread large ones do not delay them. */
-  #holdIfSmall(bytes: number): Disposable | null {
-    const bytesMax = SMALL_RESULTS_SHARE * (this.#dependencies.liveBudget?.options.capacity ?? 0);
-    const freeBytes = bytesMax - this.#smallBytes;
-    if (bytes > freeBytes * (bytes < COUNTED_BYTES_MIN ? 1 : MEDIUM_RESULT_SHARE)) {
-      return null;
-    }
-    this.#smallBytes += bytes;
-    return {
-      [Symbol.dispose]: () => {
-        this.#smallBytes -= bytes;
-      },
-    };
   }
 
   /** A member that is cut off learns of no changes, so its clients must go to another. */

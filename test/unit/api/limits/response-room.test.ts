@@ -1,11 +1,12 @@
 import { expect, it, vi } from "vitest";
-import { ResponseRoom } from "../../../../src/api/limits/response-room.ts";
+import { ResponseRoom, SmallResponses } from "../../../../src/api/limits/response-room.ts";
 import { FairBudget, PATIENCE_MS } from "../../../../src/fairness/fair-budget.ts";
 import { createParty, type PartyKind } from "../../../../src/fairness/party.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { fakeFairness } from "../../../support/service-fakes.ts";
 
-const CAPACITY = 1000;
+const CAPACITY = 10_000_000;
+const LARGE = CAPACITY / 10;
 const NO_LIMIT = { signal: new AbortController().signal, deadlineMs: Infinity };
 
 function createBudget() {
@@ -14,9 +15,10 @@ function createBudget() {
     { name: "memory", unit: "bytes", capacity: CAPACITY },
     fakeFairness(clock),
   );
+  const memory = { budget, small: new SmallResponses(budget), clock };
   const open = (kind: PartyKind) => {
     const endUnread = vi.fn();
-    const room = new ResponseRoom({ party: createParty(kind, kind), endUnread }, { budget, clock });
+    const room = new ResponseRoom({ party: createParty(kind, kind), endUnread }, memory);
     return Object.assign(room, { endUnread });
   };
   return { clock, budget, open };
@@ -28,7 +30,7 @@ it.each([
 ] as const)("ends the unread stream of a %s only once others wait", (kind, graceMs) => {
   const { clock, open } = createBudget();
   const [unread, other] = [open(kind), open(kind)];
-  expect([unread.hold(CAPACITY), other.hold(1)]).toEqual([true, false]);
+  expect([unread.hold(CAPACITY), other.hold(LARGE)]).toEqual([true, false]);
   clock.advance(60_000);
 
   void other.wait(NO_LIMIT);
@@ -43,11 +45,24 @@ it("lets only one of the responses that grew during their wait overdraw the budg
   const { budget, open } = createBudget();
   const [full, ...rooms] = [open("connection"), open("connection"), open("connection")];
   full.hold(CAPACITY);
-  expect(rooms.map((room) => room.hold(10))).toEqual([false, false]);
+  expect(rooms.map((room) => room.hold(LARGE))).toEqual([false, false]);
   const waits = rooms.map((room) => room.wait(NO_LIMIT));
-  full.release();
+  full[Symbol.dispose]();
   await Promise.all(waits);
 
   expect(rooms.map((room) => room.hold(CAPACITY))).toEqual([true, false]);
   expect(budget.used).toBe(CAPACITY);
+});
+
+it("lets small and medium responses pass large ones, within their own memory", () => {
+  const { open } = createBudget();
+  open("connection").hold(CAPACITY);
+  const heldOf = (bytes: number) =>
+    Array.from({ length: 1000 }, () => open("connection")).filter((room) => room.hold(bytes));
+
+  const [medium, small] = [heldOf(100_000), heldOf(10_000)];
+
+  expect([medium.length, small.length]).toEqual([10, 150]);
+  small[0]?.[Symbol.dispose]();
+  expect(heldOf(10_000)).toHaveLength(1);
 });
