@@ -69,7 +69,7 @@ export async function cancelRestore(
   // All earlier keys are saved to disk first, so that a compaction cannot stop the writes halfway.
   const request = { snapshot: { ...earlier, stageTo }, parent, signal };
   return await withTenantKeys({ ...request, names: [], isRequired: false }, async (saved) => {
-    const capacity = await TenantCapacity.ask(signal, members);
+    const capacity = await TenantCapacity.ask(signal, members, revision);
     // The tenant's limit is not checked, because it gets back only what it had.
     return await withDifference(
       {
@@ -79,6 +79,7 @@ export async function cancelRestore(
         signal,
         prefix: tenant.prefix,
         comparesTtl: false,
+        restoresCreation: true,
         checkPut: (key) => capacity.checkPut(key),
       },
       (difference) => copyAndOpen({ gate, difference, capacity, writes, revision }),

@@ -40,7 +40,7 @@ export async function copyAndOpen(copy: ClosedCopy): Promise<number> {
   const missing = [...wantedLeases.keys()].filter((id) => !presentLeases.has(id));
   await copyLeases(new Map(missing.map((id) => [id, provisionalTtl])), journal);
   await writes.send(difference, { capacity, bytesMax }, async (changes) => {
-    const copied = changes.map(toCopiedChange);
+    const copied = changes.map((change) => toCopiedChange(change, revision));
     // Each entry carries the journal's note too. A change that is so large that the note would not
     // fit beside it must still be restored, so the room is never smaller than the largest change.
     const room = Math.max(bytesMax - note.length, ...copied.map(bytesOf));
@@ -58,11 +58,16 @@ export async function copyAndOpen(copy: ClosedCopy): Promise<number> {
   return await gate.open();
 }
 
-/** The change gets the cluster's next revision and its version as an ordinary write does. */
-function toCopiedChange(change: TenantChange): CopiedChange {
-  const record =
-    change.kind === "put"
-      ? { createRevision: 0, version: 0, lease: change.lease?.id ?? 0, value: change.value }
-      : null;
-  return { revision: 0, key: change.key, record };
+/**
+ * The change gets the cluster's next revision, because the cluster has already reached `revision`.
+ * A leased key keeps its creation revision, which is its place in the queue of a lock or election,
+ * and by which its client recognizes it. Other keys get theirs as in an ordinary write.
+ */
+function toCopiedChange(change: TenantChange, revision: number): CopiedChange {
+  if (change.kind === "delete") {
+    return { revision, key: change.key, record: null };
+  }
+  const { key, value, lease } = change;
+  const { createRevision, version } = lease === null ? { createRevision: 0, version: 0 } : change;
+  return { revision, key, record: { createRevision, version, lease: lease?.id ?? 0, value } };
 }

@@ -26,9 +26,9 @@ export async function withHistoryKeys<T>(
     for (const page of pagesOf(sorted)) {
       for (const row of page) {
         const record = mvccpb.KeyValue.decode(row.value);
-        const { key, value, createRevision, modRevision } = record;
+        const { key, value, createRevision, modRevision, version } = record;
         const lease = record.lease === 0 ? null : { id: record.lease, ttl: 0 };
-        yield { key, value, createRevision, modRevision, lease };
+        yield { key, value, createRevision, modRevision, version, lease };
       }
     }
   }

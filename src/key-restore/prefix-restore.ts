@@ -13,6 +13,8 @@ export interface PrefixRestore {
   readonly revision: number;
   /** `write` adds the keys that it leaves out. */
   readonly counts: Readonly<Record<Action | Omission, number>>;
+  /** The first key to be added or deleted that may belong to a lock or election, or null. */
+  readonly queuedKey: Uint8Array | null;
   /** Makes the changes by ordinary writes, so that clients keep running and see each of them. */
   write(writes: RestoreWrites, omitted: (why: Omission, key: Uint8Array) => void): Promise<void>;
 }
@@ -40,11 +42,16 @@ export async function withPrefixRestore<T>(
     );
   const plan = new PrefixPlan(member, { prunes, revision });
   const present = { name: "", revision, leases: new Map(), pages };
-  const comparison = { present, saved, parent, signal, prefix: "", comparesTtl: false };
+  const rules = { comparesTtl: false, restoresCreation: false };
+  const comparison = { present, saved, parent, signal, prefix: "", ...rules };
   return await withDifference(comparison, async ({ changes }) => {
     const counts = { add: 0, change: 0, delete: 0, keep: 0, skip: 0, conflict: 0 };
+    let queuedKey: Uint8Array | null = null;
     for await (const change of changes()) {
       const action = await plan.actionOf(change);
+      if (change.queues.length > 0 && (action === "add" || action === "delete")) {
+        queuedKey ??= change.key;
+      }
       counts[action] += 1;
       planned(action, change.key);
     }
@@ -71,6 +78,6 @@ export async function withPrefixRestore<T>(
         }),
       );
     };
-    return await use({ revision, counts, write });
+    return await use({ revision, counts, queuedKey, write });
   });
 }

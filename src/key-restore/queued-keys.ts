@@ -1,7 +1,7 @@
 /**
- * The keys of a lock or election form a queue in the order of their creation revisions. A restore
- * gives them new ones, which must be distinct and in the same order. Otherwise another client would
- * get the lock, and etcd's client libraries would grant it to all whose revisions are equal.
+ * The keys of a lock or election form a queue in the order of their creation revisions. Ordinary
+ * writes give them new ones, which must be distinct and in the same order. Otherwise another client
+ * would get the lock, and etcd's client libraries would grant it to all whose revisions are equal.
  */
 import { Buffer } from "node:buffer";
 import { mvccpb } from "../gen/proto.js";
@@ -11,13 +11,24 @@ import type { Int64 } from "../utils/bytes.ts";
 
 type Put = TenantKey & { readonly replacedBytes: number };
 
-/** Returns `NAME/` if the key is `NAME/LEASE` with its own lease in hexadecimal, or else null. */
-export function queueOf({ key, lease }: Pick<TenantKey, "key" | "lease">): string | null {
-  if (lease === null) {
-    return null;
+const NUMBERED = /^(.*\/)(-?)([\da-f]{1,19})$/s;
+
+/**
+ * Returns names for the queues that a key may be in, which are none for most keys. The keys of a
+ * queue are `NAME/LEASE`, with the lease's id in hexadecimal or, in some libraries, in decimal.
+ * Root sees a tenant's ids XORed with a number that it does not know, but that is the same for the
+ * whole queue. That number is part of the name, which keeps other numbered keys apart.
+ */
+export function queuesOf(key: Uint8Array, lease: Int64): readonly string[] {
+  const match = lease === 0 ? null : NUMBERED.exec(Buffer.from(key).toString("latin1"));
+  if (match === null) {
+    return [];
   }
-  const [text, id] = [Buffer.from(key).toString("latin1"), lease.id.toString(16)];
-  return text.endsWith(`/${id}`) ? text.slice(0, -id.length) : null;
+  const [, name, sign, digits = ""] = match;
+  return [`0x${digits}`, ...(/^\d+$/.test(digits) ? [digits] : [])].map((number) => {
+    const id = sign === "" ? BigInt(number) : -BigInt(number);
+    return `${name}${BigInt.asUintN(64, id ^ BigInt(lease))}`;
+  });
 }
 
 /** Sorts the puts of queued keys by their creation revisions, in a temporary file. */
@@ -42,12 +53,11 @@ export class QueuedPuts implements Disposable {
     return function* () {
       for (const page of pagesOf(sorted)) {
         for (const row of page) {
-          const { key, value, createRevision, modRevision, lease } = mvccpb.KeyValue.decode(
-            row.value,
-          );
+          const record = mvccpb.KeyValue.decode(row.value);
+          const { key, value, createRevision, modRevision, version } = record;
           const replacedBytes = Buffer.from(row.key).readUInt32BE(8);
-          const leased = { id: lease, ttl: ttls.get(lease) ?? 0 };
-          yield { key, value, createRevision, modRevision, lease: leased, replacedBytes };
+          const lease = { id: record.lease, ttl: ttls.get(record.lease) ?? 0 };
+          yield { key, value, createRevision, modRevision, version, lease, replacedBytes };
         }
       }
     };

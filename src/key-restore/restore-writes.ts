@@ -1,5 +1,4 @@
 import { MIB } from "../utils/byte-units.ts";
-import { queueOf } from "./queued-keys.ts";
 import type { RestoreRun } from "./restore-run.ts";
 import type { TenantCapacity } from "./tenant-capacity.ts";
 import {
@@ -63,7 +62,10 @@ export class RestoreWrites {
     this.#planned += difference.puts + difference.deletions;
     await options.prepare?.();
     for await (const { changes, bytes } of groupsOf(difference.changes(), { sizeOf, bytesMax })) {
-      await options.capacity?.reserve(bytes);
+      // Members accept deletions on a nearly full volume, and a cancellation may need no more.
+      if (changes.some(({ kind }) => kind === "put")) {
+        await options.capacity?.reserve(bytes);
+      }
       await write(changes);
       for (const { kind } of changes) {
         done[kind === "put" ? "written" : "deleted"] += 1;
@@ -94,14 +96,14 @@ async function* groupsOf(
     const size = limit.sizeOf(change);
     const isTooLarge =
       bytes + size > limit.bytesMax || replacedBytes + change.replacedBytes > GROUP_REPLACED_BYTES;
-    const queue = change.kind === "put" ? queueOf(change) : null;
-    const isQueueTaken = queue !== null && queues.has(queue);
+    const ownQueues = change.kind === "put" ? change.queues : [];
+    const isQueueTaken = ownQueues.some((queue) => queues.has(queue));
     if (changes.length >= GROUP_KEYS || (changes.length > 0 && isTooLarge) || isQueueTaken) {
       yield { changes, bytes };
       [changes, bytes, replacedBytes] = [[], 0, 0];
       queues.clear();
     }
-    if (queue !== null) {
+    for (const queue of ownQueues) {
       queues.add(queue);
     }
     changes.push(change);

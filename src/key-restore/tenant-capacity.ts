@@ -21,8 +21,6 @@ const UNCHECKED_BYTES_MAX = 16 * 1024 * 1024;
 /** An upper bound for the bytes of an encoded put besides its key and value. */
 const PUT_OVERHEAD_BYTES_MAX = 100;
 const KEY_BYTES_SHOWN = 200;
-const SPACE_ADVICE =
-  "Grow the volumes with spec.storage.size, or free space with kv compact, which removes the history of all tenants";
 
 /**
  * Checks that the members have room for a tenant's restore, both before and while it is written.
@@ -34,10 +32,11 @@ export class TenantCapacity {
   readonly #facts: readonly MemberCapacity[];
   /** The limits and free space of the member to which the restore sends its writes. */
   readonly own: MemberCapacity;
+  readonly #spaceAdvice: string;
   #uncheckedBytes = 0;
 
   private constructor(
-    signal: AbortSignal,
+    { signal, closedAt }: { readonly signal: AbortSignal; readonly closedAt: number | null },
     members: readonly [TenantClient, ...TenantClient[]],
     facts: readonly [MemberCapacity, ...MemberCapacity[]],
   ) {
@@ -46,19 +45,27 @@ export class TenantCapacity {
     this.#facts = facts;
     [this.#tenant] = members;
     [this.own] = facts;
+    const compaction =
+      closedAt === null
+        ? "kv compact, which removes the history of all tenants"
+        : `kv compact ${closedAt}, which removes the history of all tenants before that revision. After a compaction at a later one, the restore cannot be cancelled`;
+    this.#spaceAdvice = `Grow the volumes with spec.storage.size, or free space with ${compaction}`;
   }
 
   /**
    * Asks all members for their limits and free space. The first member is the one that receives the
-   * writes. @throws KeyRestoreError
+   * writes. `closedAt` is the revision that a cancellation needs, if the tenant is closed.
+   *
+   * @throws KeyRestoreError
    */
   static async ask(
     signal: AbortSignal,
     members: readonly [TenantClient, ...TenantClient[]],
+    closedAt: number | null,
   ): Promise<TenantCapacity> {
     const [first, ...others] = members;
     const facts = await Promise.all([first.capacity(), ...others.map((one) => one.capacity())]);
-    return new TenantCapacity(signal, members, facts);
+    return new TenantCapacity({ signal, closedAt }, members, facts);
   }
 
   get watches(): number {
@@ -115,14 +122,14 @@ export class TenantCapacity {
     const tightest = tightestOf(this.#facts);
     if (volumeBytes > 0 && tightest.spareBytes < volumeBytes) {
       throw refusal(
-        `the restore needs about ${size(volumeBytes)} on each volume, but ${tightest.endpoint} can spare only ${size(tightest.spareBytes)}. ${SPACE_ADVICE}`,
+        `the restore needs about ${size(volumeBytes)} on each volume, but ${tightest.endpoint} can spare only ${size(tightest.spareBytes)}. ${this.#spaceAdvice}`,
       );
     }
   }
 
   /**
    * Checks that every member's volume has room for the next write of a tenant's restore, and must
-   * be called before each write. The estimate made before the restore may be too low, and other
+   * be called before each put. The estimate made before the restore may be too low, and other
    * tenants write too, so the restore must stop before a volume is so full that their writes are
    * refused.
    *
@@ -138,7 +145,7 @@ export class TenantCapacity {
       if (this.#uncheckedBytes < bytes) {
         if (waited >= SETTLING_SECONDS) {
           throw refusal(
-            `the restore stopped, because the volume of ${tightest.endpoint} is nearly full. ${SPACE_ADVICE}`,
+            `the restore stopped, because the volume of ${tightest.endpoint} is nearly full. ${this.#spaceAdvice}`,
           );
         }
         await sleep(1000, undefined, { signal: this.#signal });

@@ -4,9 +4,9 @@ import { pagesOf, SortedRows, type SortedRowsOptions } from "../snapshot-files/s
 import type { TenantKey, TenantKeys } from "../snapshot-files/tenant-keys.ts";
 import type { TenantState } from "../snapshot-files/tenant-snapshot.ts";
 import { putStoredBytes } from "../snapshot-files/put-sizes.ts";
-import type { Int64 } from "../utils/bytes.ts";
+import { type Int64, toInt64 } from "../utils/bytes.ts";
 import { LARGE_VALUE_BYTES } from "../model/key-value.ts";
-import { QueuedPuts, queueOf } from "./queued-keys.ts";
+import { QueuedPuts, queuesOf } from "./queued-keys.ts";
 
 export type TenantChange =
   | ({ readonly kind: "put" } & TenantKey)
@@ -14,9 +14,13 @@ export type TenantChange =
 
 /**
  * A put or deletion that a tenant restore will write. `replacedBytes` is the size of the existing
- * key and value that it overwrites or deletes.
+ * key and value that it overwrites or deletes. `queues` names the locks or elections whose order it
+ * may disturb.
  */
-export type PlannedChange = TenantChange & { readonly replacedBytes: number };
+export type PlannedChange = TenantChange & {
+  readonly replacedBytes: number;
+  readonly queues: readonly string[];
+};
 
 /** What must be written to turn a tenant's present keys into those of a backup. */
 export interface Difference {
@@ -47,7 +51,7 @@ export interface Difference {
   readonly wantedLeases: ReadonlyMap<Int64, number>;
   /**
    * Yields the changes to write. Puts come first, so that an interrupted restore has deleted as
-   * little as possible. Those of locks and elections follow the others, in the order of creation.
+   * little as possible. Those with `queues` follow the others, in the order of creation.
    */
   readonly changes: () => AsyncIterable<PlannedChange>;
 }
@@ -66,6 +70,11 @@ export interface Comparison extends SortedRowsOptions {
   /** Whether an equal key is written again if its revision is lower than in the backup. */
   readonly comparesRevisions?: boolean;
   /**
+   * Whether leased keys get back their creation revisions, as those of a closed tenant do. They are
+   * then written if these differ, and their order does not matter.
+   */
+  readonly restoresCreation: boolean;
+  /**
    * Called for each key of the backup that the restore would have to write. Throws if the members
    * would refuse that put for its size.
    */
@@ -81,7 +90,9 @@ export async function withDifference<T>(
   comparison: Comparison,
   use: (difference: Difference) => Promise<T>,
 ): Promise<T> {
-  const { present, saved, prefix } = comparison;
+  const { present, saved, prefix, restoresCreation } = comparison;
+  const queuesAt = (key: Uint8Array, lease: Int64 = 0): readonly string[] =>
+    restoresCreation ? [] : queuesOf(key, lease);
   using surplus = new SortedRows(comparison);
   using queued = new QueuedPuts(comparison);
   const isPut = new Uint8Array(saved.count);
@@ -97,9 +108,10 @@ export async function withDifference<T>(
     const oldBytes =
       old === null ? 0 : putStoredBytes(prefix.length + old.key.length, old.value.length);
     if (wanted === null) {
-      const size = Buffer.alloc(4);
-      size.writeUInt32BE(oldBytes);
-      await surplus.write([{ op: "put", key: old.key, value: size }]);
+      const value = Buffer.alloc(12);
+      value.writeUInt32BE(oldBytes);
+      value.writeBigInt64BE(BigInt(old.lease), 4);
+      await surplus.write([{ op: "put", key: old.key, value }]);
       totals.deletions += 1;
       totals.addedBytes += storedBytesOf(prefix, { kind: "delete", key: old.key });
       volumeBytes += volumeBytesOf(prefix, { kind: "delete", key: old.key });
@@ -120,10 +132,11 @@ export async function withDifference<T>(
       old.lease === (lease?.id ?? 0) &&
       !replacedLeases.has(old.lease) &&
       (comparison.comparesRevisions !== true || old.modRevision >= wanted.modRevision) &&
+      (!restoresCreation || lease === null || old.createRevision === wanted.createRevision) &&
       Buffer.compare(old.value, wanted.value) === 0;
     if (!isSame) {
       comparison.checkPut?.(wanted);
-      if (queueOf(wanted) === null) {
+      if (queuesAt(wanted.key, lease?.id).length === 0) {
         isPut[index] = 1;
         replacedBytes[index] = oldBytes;
       } else {
@@ -141,16 +154,18 @@ export async function withDifference<T>(
     let at = 0;
     for await (const key of totals.puts === 0 ? [] : saved.keys()) {
       if (isPut[at] === 1) {
-        yield { kind: "put", ...key, replacedBytes: replacedBytes[at] ?? 0 };
+        yield { kind: "put", ...key, replacedBytes: replacedBytes[at] ?? 0, queues: [] };
       }
       at += 1;
     }
     for (const put of queuedPuts()) {
-      yield { kind: "put", ...put };
+      yield { kind: "put", ...put, queues: queuesAt(put.key, put.lease?.id) };
     }
     for (const page of pagesOf(deleted)) {
       for (const { key, value } of page) {
-        yield { kind: "delete", key, replacedBytes: Buffer.from(value).readUInt32BE() };
+        const fields = Buffer.from(value);
+        const queues = queuesAt(key, toInt64(fields.readBigInt64BE(4)));
+        yield { kind: "delete", key, replacedBytes: fields.readUInt32BE(), queues };
       }
     }
   }
@@ -197,7 +212,10 @@ type Pair =
   | { readonly old: PresentKey; readonly wanted: null }
   | { readonly old: PresentKey | null; readonly wanted: TenantKey };
 
-type PresentKey = Pick<mvccpb.KeyValue, "key" | "value" | "lease" | "modRevision">;
+type PresentKey = Pick<
+  mvccpb.KeyValue,
+  "key" | "value" | "lease" | "createRevision" | "modRevision"
+>;
 
 /** Pairs the current keys with the backup's keys, by merging the two sorted sequences. */
 async function* pairs(present: TenantState, saved: TenantKeys): AsyncGenerator<Pair, void, void> {

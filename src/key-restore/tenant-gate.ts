@@ -31,12 +31,14 @@ export class TenantGate {
   readonly #tenant: TenantClient;
   readonly #position: { readonly space: string; attempt: number; step: number };
   #mayBeClosed: boolean;
+  #closedAt: number | null;
 
   private constructor(tenant: TenantClient, found: KeyspaceFacts) {
     this.found = found;
     this.#tenant = tenant;
     this.#position = { space: found.space, attempt: found.gate.attempt, step: found.progress.step };
     this.#mayBeClosed = isBeingRestored(found.gate);
+    this.#closedAt = this.#mayBeClosed ? found.gate.closedAt : null;
   }
 
   /**
@@ -86,6 +88,11 @@ export class TenantGate {
     return this.#mayBeClosed;
   }
 
+  /** The revision whose keys a cancellation puts back, or null while the tenant is open. */
+  get closedAt(): number | null {
+    return this.#closedAt;
+  }
+
   /** The reasons for which the tenant stays closed after the restore. */
   get otherReasons(): readonly ClosedReason[] {
     return withReason(closureOf(this.found.gate), "incomplete", false).reasons;
@@ -98,7 +105,7 @@ export class TenantGate {
       const { plan } = storedClosure(withReason(closureOf(this.found.gate), "incomplete", true));
       const request = { ...this.#position, copiesUsers: false, plan };
       try {
-        await this.#apply({ type: "closeSpace", state: "target", ...request });
+        this.#closedAt = await this.#apply({ type: "closeSpace", state: "target", ...request });
       } catch (error) {
         this.#mayBeClosed = failedCall(error)?.outcome !== "refused";
         throw error;

@@ -109,7 +109,7 @@ export class TenantRestore {
   ): Promise<T> {
     const { members, gate, saved } = this.#parts;
     const { parent, signal, progress } = this.#run;
-    const capacity = await TenantCapacity.ask(signal, members);
+    const capacity = await TenantCapacity.ask(signal, members, gate?.closedAt ?? null);
     return await withDifference(
       {
         present: await this.#tenant.state((keys) => progress({ kind: "compared", keys })),
@@ -119,6 +119,7 @@ export class TenantRestore {
         signal,
         comparesTtl: gate === null && !this.#hasBegun,
         comparesRevisions: gate !== null,
+        restoresCreation: gate !== null,
         checkPut: (key) => capacity.checkPut(key),
       },
       async (difference) => {

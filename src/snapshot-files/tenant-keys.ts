@@ -39,6 +39,7 @@ export interface TenantKey {
   readonly value: Uint8Array;
   readonly createRevision: number;
   readonly modRevision: number;
+  readonly version: number;
   /** The key's lease, with its time to live in seconds, or null if the key has none. */
   readonly lease: { readonly id: LeaseId; readonly ttl: number } | null;
 }
@@ -166,9 +167,9 @@ async function withKeys<T>(
       for await (const page of range.pages(0)) {
         for (const record of page) {
           const lease = record.lease === 0 ? null : leaseIn(leaseOf(record));
-          const { value, createRevision, modRevision } = record;
+          const { value, createRevision, modRevision, version } = record;
           const key = record.key.subarray(prefix.length);
-          yield { key, value, createRevision, modRevision, lease };
+          yield { key, value, createRevision, modRevision, version, lease };
         }
       }
     }

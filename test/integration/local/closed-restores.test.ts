@@ -1,9 +1,12 @@
+import { statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { etcdserverpb as pb, raft } from "../../../src/gen/proto.js";
+import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
+import { canMount, RaftctlProcess } from "../../support/raftctl-process.ts";
 import { RunningArchive } from "../../support/running-archive.ts";
-import { latin1, type UserClient } from "../../support/user-client.ts";
+import { latin1, textOf, type UserClient } from "../../support/user-client.ts";
 import { SharedNode } from "../tenants/shared-node.ts";
 import { asRoot, done, leasedKeys, pausingAfter } from "./tenant-helpers.ts";
 
@@ -43,6 +46,30 @@ async function revisionOf(client: UserClient, key: string): Promise<number> {
   return (await client.range({ key: latin1(key) })).kvs[0]?.modRevision ?? 0;
 }
 
+/** Returns the creation revision of each key under a prefix that ends with a slash. */
+async function placesOf(client: UserClient, prefix: string): Promise<object> {
+  const range = { key: latin1(prefix), rangeEnd: latin1(`${prefix.slice(0, -1)}0`) };
+  const { kvs } = await client.range(range);
+  return Object.fromEntries(
+    kvs.map((kv) => [textOf(kv.key).slice(prefix.length), kv.createRevision]),
+  );
+}
+
+/** Kills a restore with kill -9 when it has sent 700 KB. */
+async function killHalfway(shared: SharedNode, name: string, file: string): Promise<void> {
+  const { raftctl, environment } = await asRoot(shared);
+  const endpoint = await pausingAfter(700_000, shared.node.addresses.client, async () => {
+    restore.child.kill("SIGKILL");
+    throw new Error("the connection ends with the process");
+  });
+  const args = ["tenant", "restore", name, file, "--yes", "--timeout=600"];
+  const restore: ReturnType<typeof raftctl.start> = raftctl.start(
+    [...args, `--endpoint=${endpoint}`],
+    environment,
+  );
+  await restore.finished;
+}
+
 function failure(code: number, sentence: string): object {
   return { code, stderr: expect.stringContaining(sentence) };
 }
@@ -57,7 +84,7 @@ describe("a restore that closes its tenant", () => {
 
   /** Saves a tenant with lease 1, gives it other keys and leases, and kills its restore halfway. */
   async function killRestore(name: string): Promise<{ tenant: UserClient; file: string }> {
-    const { raftctl, environment, run } = await asRoot(shared);
+    const { raftctl, run } = await asRoot(shared);
     await shared.users.put({ name }, { password: "secret" });
     const tenant = await shared.logIn(name, "secret");
     await tenant.grant(1);
@@ -70,16 +97,7 @@ describe("a restore that closes its tenant", () => {
     await tenant.call("etcdserverpb.Lease/LeaseRevoke", codecs, { ID: 1 });
     await tenant.put("a", "before", await tenant.grant(2));
     await tenant.grant(3);
-    const endpoint = await pausingAfter(700_000, shared.node.addresses.client, async () => {
-      restore.child.kill("SIGKILL");
-      throw new Error("the connection ends with the process");
-    });
-    const args = ["tenant", "restore", name, file, "--yes", "--timeout=600"];
-    const restore: ReturnType<typeof raftctl.start> = raftctl.start(
-      [...args, `--endpoint=${endpoint}`],
-      environment,
-    );
-    await restore.finished;
+    await killHalfway(shared, name, file);
     await expect(tenant.list()).rejects.toThrow(CLOSED);
     await expect(tenant.put("x", "")).rejects.toThrow(CLOSED);
     return { tenant, file };
@@ -114,36 +132,35 @@ describe("a restore that closes its tenant", () => {
     expect(await run("tenant", "restore", "ann")).toMatchObject(failure(64, "TENANT FILE"));
   });
 
-  it("keeps the order of the clients that wait for a lock", async () => {
+  it("gives the keys of a lock their places back, also in a cancellation", async () => {
     const { raftctl, run } = await asRoot(shared);
     await shared.users.put({ name: "locks" }, { password: "secret" });
     const tenant = await shared.logIn("locks", "secret");
-    const queued = { "a/b": 11, "z/c": 12, "a/5": 5, "z/5": 5, "a/1": 1 };
-    for (const id of new Set(Object.values(queued))) {
-      await tenant.grant(id);
+    const queueUp = async (ids: readonly number[]): Promise<object> => {
+      await tenant.delete("a/", "a0");
+      for (const id of ids) {
+        await tenant.put(`a/${id}`, "", id);
+      }
+      return await placesOf(tenant, "a/");
+    };
+    await Promise.all([1, 2, 3].map((id) => tenant.grant(id)));
+    const saved = await queueUp([3, 1, 2]);
+    for (const key of "bcde") {
+      await tenant.put(key, key.repeat(300_000));
     }
-    for (const [key, id] of Object.entries(queued)) {
-      await tenant.put(key, "", id);
-    }
-    // A new value does not change the leader's place.
-    await tenant.put("a/b", "proclaimed", 11);
     const file = join(raftctl.root, "saved");
     await done(run("tenant", "save", "locks", file));
-    const codecs = [pb.DeleteRangeRequest, pb.DeleteRangeResponse] as const;
-    const all = { key: latin1("a"), rangeEnd: latin1("zz") };
+    await tenant.delete("b", "f");
+    const before = await queueUp([2, 1]);
 
-    for (const login of [[], ["--login=locks:secret"]]) {
-      await tenant.call("etcdserverpb.KV/DeleteRange", codecs, all);
-      await done(run("tenant", "restore", "locks", file, "--yes", ...login));
+    await killHalfway(shared, "locks", file);
+    expect(await placesOf(shared.root, "tenants/locks/a/")).toEqual(saved);
+    await done(run("tenant", "restore", "locks", "--cancel"));
+    expect(await placesOf(tenant, "a/")).toEqual(before);
 
-      const { kvs } = await tenant.range(all);
-      const first = Math.min(...kvs.map((kv) => kv.createRevision ?? 0));
-      const places = kvs.map(
-        (kv) => `${Buffer.from(kv.key!).toString()} ${kv.createRevision! - first}`,
-      );
-      expect(places).toEqual(["a/1 2", "a/5 1", "a/b 0", "z/5 1", "z/c 0"]);
-      expect(await leasedKeys(tenant, 11)).toEqual(["a/b"]);
-    }
+    await done(run("tenant", "restore", "locks", file, "--yes"));
+    expect(await placesOf(tenant, "a/")).toEqual(saved);
+    expect(await leasedKeys(tenant, 3)).toEqual(["a/3"]);
   });
 
   it("can only be repeated once the earlier keys are compacted", async () => {
@@ -231,3 +248,36 @@ describe("a restore that closes its tenant", () => {
     expect([await dan.list(), await leasedKeys(dan, 1)]).toEqual([["new=2", "same=1"], ["new"]]);
   });
 });
+
+it.runIf(canMount)(
+  "cancels a restore on a nearly full volume, after the advised compaction",
+  async () => {
+    const { root: disk } = await RaftctlProcess.create("", { diskMib: 128 });
+    const nodeArgs = [`--data-dir=${join(disk, "data")}`];
+    const small = await SharedNode.start({ hasUsers: true, nodeArgs });
+    onTestFinished(() => small.close());
+    const { raftctl, run } = await asRoot(small);
+    const tenant = await small.add({ name: "ann" });
+    await tenant.put("kept", "before");
+    for (const key of "abcd") {
+      await tenant.put(key, key.repeat(300_000));
+    }
+    const file = join(raftctl.root, "saved");
+    await done(run("tenant", "save", "ann", file));
+    const { header } = await tenant.delete("a", "e");
+    await killHalfway(small, "ann", file);
+    // This leaves less than the margin of 16 MiB, so that members refuse puts but accept deletions.
+    const { bavail, bsize } = await statfs(disk);
+    await writeFile(join(disk, "ballast"), Buffer.alloc(bavail * bsize - 14 * 2 ** 20));
+    await eventually(async () => expect((await describeKeyspace(small, "ann")).spareBytes).toBe(0));
+
+    expect(await run("tenant", "restore", "ann", file, "--yes")).toMatchObject(
+      failure(78, `kv compact ${header?.revision}, `),
+    );
+    await done(run("kv", "compact", String(header?.revision)));
+    const result = await done(run("tenant", "restore", "ann", "--cancel", "--json"));
+
+    expect(JSON.parse(result)).toMatchObject({ cancelled: true, written: 0, deleted: 2 });
+    expect(await tenant.list()).toEqual(["kept=before"]);
+  },
+);

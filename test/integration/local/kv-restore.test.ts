@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { etcdserverpb as pb } from "../../../src/gen/proto.js";
+import { latin1, textOf } from "../../support/user-client.ts";
 import { SharedNode } from "../tenants/shared-node.ts";
 import { asRoot, done, leasedKeys, pausingAfter } from "./tenant-helpers.ts";
 
@@ -95,4 +96,45 @@ it("undoes a restore into an empty prefix, but only with --prune", async () => {
   expect(await run(...undo, "--prune")).toMatchObject({ code: 0 });
 
   expect(await shared.root.list("undone/", "undone0")).toEqual([]);
+});
+
+it("keeps the order of the clients that wait for a lock, and warns of such keys", async () => {
+  const { raftctl, run } = await asRoot(shared);
+  await shared.users.put({ name: "locks" }, { password: "secret" });
+  const tenant = await shared.logIn("locks", "secret");
+  // The second queue has decimal lease ids.
+  const queued = { "a/b": 11, "z/12": 12, "a/5": 5, "z/11": 11, "a/1": 1 };
+  for (const id of new Set(Object.values(queued))) {
+    await tenant.grant(id);
+  }
+  for (const [key, id] of Object.entries(queued)) {
+    await tenant.put(key, "", id);
+  }
+  // A new value does not change the leader's place.
+  const { header } = await tenant.put("a/b", "proclaimed", 11);
+  const file = join(raftctl.root, "saved");
+  await done(run("tenant", "save", "locks", file));
+  const asRootSeesThem = ["kv", "restore", "tenants/locks/", `--to-revision=${header?.revision}`];
+
+  for (const restore of [
+    ["tenant", "restore", "locks", file, "--login=locks:secret"],
+    asRootSeesThem,
+  ]) {
+    await tenant.delete("a", "zz");
+    await done(run(...restore, "--yes"));
+
+    const { kvs } = await tenant.range({ key: latin1("a"), rangeEnd: latin1("zz") });
+    const first = Math.min(...kvs.map((kv) => kv.createRevision ?? 0));
+    const places = kvs.map((kv) => `${textOf(kv.key)} ${kv.createRevision! - first}`);
+    expect(places).toEqual(["a/1 2", "a/5 1", "a/b 0", "z/11 1", "z/12 0"]);
+    expect(await leasedKeys(tenant, 12)).toEqual(["z/12"]);
+  }
+
+  await tenant.put("a/c", "", 12);
+  expect((await run(...asRootSeesThem, "--dry-run")).stderr).not.toContain("warning");
+  expect((await run(...asRootSeesThem, "--dry-run", "--prune")).stderr).toContain(
+    'warning: keys such as "tenants/locks/a/c" may belong to a lock',
+  );
+  await tenant.delete("a/b");
+  expect((await run(...asRootSeesThem, "--dry-run")).stderr).toContain('"tenants/locks/a/b" may');
 });

@@ -109,7 +109,12 @@ class RestoreDialogue {
   async #restore(comparison: PrefixRestore): Promise<ExitCode> {
     const { command, terminal } = this.#context;
     const { prefix, source, writes } = this.#parts;
-    const { counts } = comparison;
+    const { counts, queuedKey } = comparison;
+    if (queuedKey !== null) {
+      terminal.note(
+        `warning: keys such as ${quotedBytes(queuedKey)} may belong to a lock or election. Adding one that its client has released blocks the lock until its lease ends, and deleting one lets a second client take the lock. If their clients are running, choose a prefix without these keys`,
+      );
+    }
     const isDryRun = command.flags.has("dry-run");
     const planned = counts.add + counts.change + counts.delete;
     const what = `${quotedBytes(prefix)} from ${source.origin} at revision ${source.revision}`;
