@@ -5,7 +5,7 @@
  */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
-import type { CopiedChange, CopyContents } from "../model/keyspaces.ts";
+import { type CopiedChange, type CopyContents, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { LOST_REVISIONS } from "../model/raised-revision.ts";
 import { toByteString } from "../state-machine/bytes.ts";
 import { HistoryLost } from "./change-feed.ts";
@@ -142,7 +142,7 @@ export async function checkRecords(run: Run, found: readonly Difference[]): Prom
   const copied = copiedRevision(run.log.note);
   const suspects = found.filter((difference) => contradicts(difference, copied));
   const refilled = suspects.length === 0 ? [] : await refilledTenants(run, copied);
-  // The keys of a tenant that has moved in have the versions that they had elsewhere.
+  // The keys of a tenant that has moved in or was restored have the versions of its origin.
   const evidence = suspects.find(
     ({ key }) => !refilled.some((prefix) => toByteString(key).startsWith(prefix)),
   );
@@ -166,7 +166,10 @@ function contradicts({ original, copy }: Difference, copied: number): boolean {
 
 /** Returns the prefixes of the source's tenants that have received a copy since the revision. */
 async function refilledTenants({ source }: Run, revision: number): Promise<readonly string[]> {
-  const gates = tenantGatesIn(source.hasUsers ? await source.users() : []);
+  // A mirror of a prefix copies no users, but may read them if it can see the cluster's gate.
+  const showsUsers =
+    source.hasUsers || (source.id.space === WHOLE_KEYSPACE && (await source.gate()) !== null);
+  const gates = tenantGatesIn(showsUsers ? await source.users() : []);
   return [...gates].flatMap(([prefix, { state, historyFrom }]) =>
     state === "target" || historyFrom > revision ? [prefix] : [],
   );

@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { etcdserverpb as pb, raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
@@ -88,6 +89,28 @@ describe("a mirror of a RaftCluster", () => {
     const reopened = await old.run("reopen", "--tenant=t", "--yes");
     expect(reopened.stderr).toContain("both copies will accept writes");
     await tenant.put("key", "back");
+  });
+
+  it("catches up with a prefix whose tenant was restored while it was stopped", async () => {
+    const [old, next] = await Promise.all([MirrorSide.start(true), MirrorSide.start(false)]);
+    const { root } = old.shared;
+    const tenant = await old.shared.add({ name: "t" });
+    const file = join(old.folder, "saved");
+    await tenant.put("key", "saved", await tenant.grant(1));
+    expect(await old.run("tenant", "save", "t", file)).toMatchObject({ code: 0 });
+    const { header } = await tenant.put("key", "newer", 1);
+    const args = [...old.asSource, "--from-prefix=tenants/t/"];
+    const first = await next.mirror(...args);
+    await first.shows({ reason: "Following", position: header?.revision });
+    await first.stop();
+
+    expect(await old.run("tenant", "restore", "t", file, "--yes")).toMatchObject({ code: 0 });
+    const position = (await tenant.put("later", "")).header?.revision ?? 0;
+    await root.compact(position, { physical: true });
+
+    await (await next.mirror(...args)).shows({ reason: "Following", position });
+    await next.promote("--clients-stopped");
+    expect(await next.shared.root.list()).toEqual(await root.list());
   });
 
   it("keeps the leases of a closed tenant, and lets them expire once it is open", async () => {
