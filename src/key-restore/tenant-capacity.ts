@@ -48,7 +48,7 @@ export class TenantCapacity {
     const compaction =
       closedAt === null
         ? "kv compact, which removes the history of all tenants"
-        : `kv compact ${closedAt}, which removes the history of all tenants before that revision. After a compaction at a later one, the restore cannot be cancelled`;
+        : `kv compact ${closedAt}, which removes the history of all tenants before that revision`;
     this.#spaceAdvice = `Grow the volumes with spec.storage.size, or free space with ${compaction}`;
   }
 

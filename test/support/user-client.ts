@@ -47,6 +47,7 @@ export class UserClient {
     path: string,
     request: Uint8Array,
     answersMax: number = Number.POSITIVE_INFINITY,
+    answered?: () => void,
   ): Promise<{ readonly answers: readonly Buffer[]; readonly trailers: Metadata }> {
     const metadata = new Metadata();
     for (const [name, value] of Object.entries(this.login.headers ?? {})) {
@@ -56,6 +57,7 @@ export class UserClient {
     const call = this.#grpc.makeBidiStreamRequest(`/${path}`, same, same, metadata);
     const answers: Buffer[] = [];
     call.on("data", (answer: Buffer) => {
+      answered?.();
       if (answers.push(answer) >= answersMax) {
         call.cancel();
       }

@@ -13,7 +13,7 @@ import type {
 import { KV_RANGE_DEFAULTS } from "../../state-machine/kv/commands/query.ts";
 import type { CommandResult } from "../../state-machine/types.ts";
 import { assert } from "../../utils/assert.ts";
-import { checkRead, checkWrite } from "../auth/key-rights.ts";
+import { checkWrite } from "../auth/key-rights.ts";
 import { grantLease } from "../lease/grant-lease.ts";
 import { runningKv } from "../node-access.ts";
 import {
@@ -23,7 +23,6 @@ import {
   stepOf,
 } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
-import { checkServedState } from "../served-state.ts";
 import { afterWrite } from "../status.ts";
 import { translationOf } from "../tenants/key-translation.ts";
 import type { InnerWatchesDependencies, Since } from "../watch/inner-watches.ts";
@@ -56,7 +55,7 @@ export interface QueueCall
 
 type LateResult = ProposalCall["onLateResult"];
 
-type Watcher = Pick<QueueCall, "caller" | "party">;
+type Watcher = Pick<InnerWatchesDependencies, "party" | "check">;
 type Header = etcdserverpb.ResponseHeader.$Shape;
 
 /** A client's key in the queue of a lock or election. The key is deleted when its lease ends. */
@@ -286,7 +285,7 @@ export class LeaseQueue {
     const { key, rangeEnd } = queueRange(name);
     const range = { start: toByteString(key), end: toByteString(rangeEnd) };
     const wanted = { ...since, withDeletions: false };
-    const event = await nextEvent(range, wanted, this.#watching({ key, rangeEnd }, since));
+    const event = await nextEvent(range, wanted, this.#watching(since));
     return event?.kv ?? null;
   }
 
@@ -296,7 +295,7 @@ export class LeaseQueue {
    */
   async nextValue(key: Uint8Array, since: Since & Watcher): Promise<mvccpb.KeyValue | null> {
     const range = keyOnly(toByteString(key));
-    const event = await nextEvent(range, since, this.#watching({ key }, since));
+    const event = await nextEvent(range, since, this.#watching(since));
     return event?.kind === "put" ? event.kv : null;
   }
 
@@ -310,21 +309,9 @@ export class LeaseQueue {
     await runningKv(this.#dependencies.access).node.read(this.#limit(call));
   }
 
-  /**
-   * Returns the dependencies for an internal watch on a key or range. Their `check` ends the wait
-   * if the caller loses permission to read those keys, or if this member can no longer serve.
-   */
-  #watching(
-    { key, rangeEnd = EMPTY }: { readonly key: Uint8Array; readonly rangeEnd?: Uint8Array },
-    call: Watcher,
-  ): InnerWatchesDependencies {
+  #watching({ party, check }: Watcher): InnerWatchesDependencies {
     const { access, clock, hubs } = this.#dependencies;
-    const check = (): void => {
-      const { node, machine } = runningKv(access);
-      checkServedState(node.appliedState());
-      checkRead({ key, rangeEnd }, call, machine);
-    };
-    return { hub: hubs.of(runningKv(access).machine), party: call.party, clock, check };
+    return { hub: hubs.of(runningKv(access).machine), party, clock, check };
   }
 
   async #txn(request: {

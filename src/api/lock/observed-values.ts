@@ -4,11 +4,11 @@ import { toKeyValue } from "../kv/range-response.ts";
 import type { LeaseQueue, QueueCall } from "./lease-queue.ts";
 import type { QueueReader } from "./queue-reader.ts";
 
-type Observer = Pick<QueueCall, "signal" | "caller" | "party"> & { readonly name: Uint8Array };
+type Observer = Pick<QueueCall, "signal" | "party"> & { readonly name: Uint8Array };
 
 interface ObservedValuesDependencies {
   readonly queue: Pick<LeaseQueue, "untilPut" | "nextValue">;
-  readonly reader: Pick<QueueReader, "first">;
+  readonly reader: Pick<QueueReader, "first" | "check">;
 }
 
 type Leader =
@@ -68,7 +68,8 @@ export class ObservedValues {
       return record && new mvccpb.KeyValue(toKeyValue(record));
     }
     const { name, ...watcher } = this.#observer;
-    const since = { ...watcher, revision: this.#revision };
+    // The check also ends the wait after a restore, which may put another key ahead of the leader.
+    const since = { ...watcher, revision: this.#revision, check: () => reader.check() };
     const kv = await (leader.kind === "none"
       ? queue.untilPut(name, since)
       : queue.nextValue(leader.key, since));

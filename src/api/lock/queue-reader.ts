@@ -2,6 +2,8 @@ import { Buffer } from "node:buffer";
 import { RefusalError } from "../../core/errors.ts";
 import type { Party } from "../../fairness/party.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { tenantOfCaller } from "../../model/caller.ts";
+import { NEVER_CLOSED, WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 import { fromByteString, toByteString } from "../../state-machine/bytes.ts";
 import {
   KV_RANGE_DEFAULTS,
@@ -63,7 +65,7 @@ export class QueueReader implements Disposable {
   readonly #call: ReadingCall;
   readonly #dependencies: QueueDependencies;
   readonly #machine: KvStateMachine;
-  readonly #historyFrom: number;
+  readonly #origin: string;
   readonly #woken = new WakeUp();
   #shared: { readonly queue: SharedQueue; readonly ends: readonly Disposable[] } | null = null;
   #failure: { readonly error: unknown } | null = null;
@@ -79,7 +81,7 @@ export class QueueReader implements Disposable {
     this.#call = call;
     this.#dependencies = dependencies;
     this.#machine = runningKv(dependencies.access).machine;
-    this.#historyFrom = historyFromFor(call, this.#machine.auth.state);
+    this.#origin = this.#originNow();
     // Where others are waiting already, a call gets its memory or a refusal before it puts its key.
     if (key !== null && QUEUES.get(this.#machine)?.has(toByteString(this.#range.key)) === true) {
       this.#share();
@@ -101,7 +103,7 @@ export class QueueReader implements Disposable {
     checkServedState(node.appliedState());
     checkRead(this.#range, this.#call, machine);
     // Only a restore can add keys ahead of others. A lagging member may miss the closing.
-    if (historyFromFor(this.#call, machine.auth.state) !== this.#historyFrom) {
+    if (this.#originNow() !== this.#origin) {
       throw new RpcError(RPC_CODE.UNAVAILABLE, "etcdserver: the keys have been replaced by a copy");
     }
   }
@@ -194,6 +196,17 @@ export class QueueReader implements Disposable {
     for (const end of this.#shared?.ends ?? []) {
       end[Symbol.dispose]();
     }
+  }
+
+  /** Returns a text that changes when a copy into the queue's keyspace begins or ends. */
+  #originNow(): string {
+    const { state } = this.#machine.auth;
+    const name = toByteString(this.#range.key);
+    // Root passes no tenant's gate, but can use a tenant's queue.
+    const gates = tenantOfCaller(this.#call.caller) === null ? [...state.gates] : [];
+    const ofTenant = gates.find(([prefix]) => prefix !== WHOLE_KEYSPACE && name.startsWith(prefix));
+    const { state: closed, historyFrom } = ofTenant?.[1] ?? NEVER_CLOSED;
+    return `${historyFromFor(this.#call, state)} ${closed === "target" ? "copying" : historyFrom}`;
   }
 
   /** Returns all keys of the queue in their order, or null if there may be too many. */

@@ -149,10 +149,7 @@ class ElectionService {
     const { signal } = untilStopped;
     const { deadlineMs, caller, party, peer } = context;
     using reader = await this.#queue.openReader(name, { deadlineMs, signal, caller, party, peer });
-    const values = new ObservedValues(
-      { name, signal, caller, party },
-      { queue: this.#queue, reader },
-    );
+    const values = new ObservedValues({ name, signal, party }, { queue: this.#queue, reader });
     // Only this function sees a value, so that a stream that is idle or waits keeps none.
     const nextParcel = async (room: ResponseRoom): Promise<LeaderResponse[] | null> => {
       const kv = await values.peek().catch(throwResumable);

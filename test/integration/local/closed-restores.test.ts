@@ -1,7 +1,7 @@
 import { statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { etcdserverpb as pb, raft } from "../../../src/gen/proto.js";
+import { etcdserverpb as pb, raft, v3electionpb } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { canMount, RaftctlProcess } from "../../support/raftctl-process.ts";
@@ -163,6 +163,32 @@ describe("a restore that closes its tenant", () => {
     expect(await leasedKeys(tenant, 3)).toEqual(["a/3"]);
   });
 
+  it("ends the observers of an election whose leader it has changed", async () => {
+    const { raftctl, run } = await asRoot(shared);
+    const tenant = await shared.add({ name: "elections" });
+    for (const id of [1, 2]) {
+      await tenant.put(`e/${id}`, "candidate", await tenant.grant(id));
+    }
+    const file = join(raftctl.root, "saved");
+    await done(run("tenant", "save", "elections", file));
+    await tenant.delete("e/1");
+    let answers = 0;
+    const observe = (client: UserClient, name: string): Promise<unknown> => {
+      const request = v3electionpb.LeaderRequest.encode({ name: latin1(name) }).finish();
+      return client
+        .exchange("v3electionpb.Election/Observe", request, 2, () => (answers += 1))
+        .catch(String);
+    };
+    const observers = [observe(tenant, "e"), observe(shared.root, "tenants/elections/e")];
+    await eventually(async () => expect(answers).toBe(2));
+
+    await done(run("tenant", "restore", "elections", file, "--yes"));
+    await tenant.put("e/2", "no longer the leader", 2);
+
+    const ended = expect.stringMatching(`replaced by a copy|${CLOSED}`);
+    expect(await Promise.all(observers)).toEqual([ended, ended]);
+  });
+
   it("can only be repeated once the earlier keys are compacted", async () => {
     const { run } = await asRoot(shared);
     const { tenant, file } = await killRestore("bob");
@@ -271,9 +297,9 @@ it.runIf(canMount)(
     await writeFile(join(disk, "ballast"), Buffer.alloc(bavail * bsize - 14 * 2 ** 20));
     await eventually(async () => expect((await describeKeyspace(small, "ann")).spareBytes).toBe(0));
 
-    expect(await run("tenant", "restore", "ann", file, "--yes")).toMatchObject(
-      failure(78, `kv compact ${header?.revision}, `),
-    );
+    const refused = await run("tenant", "restore", "ann", file, "--yes");
+    expect(refused).toMatchObject(failure(78, `kv compact ${header?.revision}, `));
+    expect(refused.stderr).toContain(`not compacted beyond revision ${header?.revision}\n`);
     await done(run("kv", "compact", String(header?.revision)));
     const result = await done(run("tenant", "restore", "ann", "--cancel", "--json"));
 

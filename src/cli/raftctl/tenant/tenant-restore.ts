@@ -98,7 +98,7 @@ async function cancel(
     work: () => cancelRestore(run, { members, gate, writes }),
     state: () =>
       writes.hasBegun
-        ? `${tenant.name} may still be closed: ${writes.summary}. Run this command again`
+        ? `${tenant.name} may still be closed: ${writes.summary}. Run this command again${neededHistory(gate)}`
         : "no key was changed",
   });
   context.terminal.out(
@@ -108,6 +108,13 @@ async function cancel(
   );
   noteOtherReasons(context, tenant, gate);
   return EXIT_CODE.ok;
+}
+
+/** The usual remedy for a full volume would make a cancellation impossible. */
+function neededHistory({ closedAt }: TenantGate): string {
+  return closedAt === null
+    ? ""
+    : `, which works only while the history is not compacted beyond revision ${closedAt}`;
 }
 
 function noteOtherReasons(
@@ -144,8 +151,9 @@ class RestoreDialogue {
   #state(): string {
     const { name } = this.#tenant;
     const { hasBegun, summary } = this.#engine.writes;
-    if (this.#parts.gate?.mayBeClosed === true) {
-      return `${name} may still be closed to its clients: ${hasBegun ? summary : "this command has changed no key"}. Run this command again, which writes only what is still missing, or go back with tenant restore ${name} --cancel`;
+    const { gate } = this.#parts;
+    if (gate?.mayBeClosed === true) {
+      return `${name} may still be closed to its clients: ${hasBegun ? summary : "this command has changed no key"}. Run this command again, which writes only what is still missing, or go back with tenant restore ${name} --cancel${neededHistory(gate)}`;
     }
     return hasBegun
       ? `${name} may now have a mix of its earlier keys and those of the backup: ${summary}. Run this command again before its clients start; it writes only what is still missing`
