@@ -1,5 +1,6 @@
 import type { Destination, RaftBackupStatus } from "../../../src/operator/backup/raft-backup.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
+import { STOPPED_WITHOUT_BUCKET } from "./archives.ts";
 import type { ClusterRef } from "./clients.ts";
 import { type KubernetesObject, waitFor } from "./kubernetes.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
@@ -22,11 +23,16 @@ export function unableToReachS3({ testCluster }: ScenarioContext): string | null
   return installS3Server() === null ? "there is no S3 server" : null;
 }
 
-export async function withS3Server(use: (server: S3Server) => Promise<void>): Promise<void> {
+export async function withS3Server(
+  { exits }: ScenarioContext,
+  use: (server: S3Server) => Promise<void>,
+): Promise<void> {
   const server = await S3Server.start(installS3Server() ?? "", { address: MACHINE_ADDRESS });
   try {
     await use(server);
   } finally {
+    // The scenario's archivers outlive its bucket, because its namespaces are deleted afterwards.
+    exits.expect(STOPPED_WITHOUT_BUCKET);
     await server.close();
   }
 }

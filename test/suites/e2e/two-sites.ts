@@ -18,7 +18,7 @@ export function withSites(
 ): Promise<void> {
   return MirrorBench.within(context, "east", (east) =>
     MirrorBench.within(context, "west", (west) =>
-      withS3Server(async (server) => {
+      withS3Server(context, async (server) => {
         await createKeys(context, server, east.ref("keys"));
         await createKeys(context, server, west.ref("keys"));
         const s3 = { bucket: BUCKET, endpoint: server.endpoint, credentialsSecretName: "keys" };

@@ -181,7 +181,7 @@ async function withArchive(
   { suffix, replicas }: { readonly suffix: string; readonly replicas: number },
   use: (scene: Scene) => Promise<void>,
 ): Promise<void> {
-  await withS3Server(async (server) => {
+  await withS3Server(context, async (server) => {
     const target = { host: MACHINE_ADDRESS, port: Number(new URL(server.endpoint).port) };
     const way = await TcpProxy.start(() => target, { host: MACHINE_ADDRESS });
     try {

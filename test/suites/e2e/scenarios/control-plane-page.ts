@@ -29,7 +29,7 @@ export const CONTROL_PLANE_PAGE: Scenario = {
   name: "the core path ends with a control plane, which is restored to an earlier time",
   unable: (context) => whyNoApiServer(context) ?? unableToGoToProduction(context),
   run: (context) =>
-    withS3Server((server) =>
+    withS3Server(context, (server) =>
       inManualFolder(context, (folder) => followPage(context, server, folder)),
     ),
 };

@@ -29,7 +29,7 @@ export const CREDENTIAL_ROTATION: Scenario = {
   name: "rotation: the page's commands under writes, with an API server and a continuous backup",
   unable: (context) => whyNoApiServer(context) ?? unableToReachS3(context),
   run: (context) =>
-    withS3Server(async (server) => {
+    withS3Server(context, async (server) => {
       const namespace = await context.createNamespace("rotation");
       const cluster = { namespace, name: "demo" };
       await createKeys(context, server, { namespace, name: "keys" });

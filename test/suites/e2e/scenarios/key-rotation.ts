@@ -29,7 +29,7 @@ interface Scene {
 export const KEY_ROTATION: Scenario = {
   name: "continuous backup: the S3 keys and the encryption key are rotated under writes",
   unable: unableToReachS3,
-  run: (context) => withS3Server((server) => rotateKeys(context, server)),
+  run: (context) => withS3Server(context, (server) => rotateKeys(context, server)),
 };
 
 async function rotateKeys(context: ScenarioContext, server: S3Server): Promise<void> {

@@ -52,7 +52,7 @@ export const NAMESPACE_RESTORE: Scenario = {
   unable: unableToReachS3,
   run: (context) =>
     MirrorBench.within(context, "copied", (bench) =>
-      withS3Server(async (server) => {
+      withS3Server(context, async (server) => {
         await createKeys(context, server, bench.ref("keys"));
         const s3 = { bucket: BUCKET, endpoint: server.endpoint, credentialsSecretName: "keys" };
         const logins = await context.step("TLS, users, a schedule and a promoted mirror", () =>

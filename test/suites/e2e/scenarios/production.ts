@@ -19,7 +19,7 @@ export const PRODUCTION: Scenario = {
   unable: unableToGoToProduction,
   run: async (context) => {
     try {
-      await withS3Server((server) =>
+      await withS3Server(context, (server) =>
         inManualFolder(context, (folder) => followPage(context, server, folder)),
       );
     } finally {

@@ -30,7 +30,7 @@ const AUXILIARY_PODS = {
 export const QUOTA: Scenario = {
   name: "backups and a restore under a quota on limits.cpu, with labels of the owner",
   unable: unableToReachS3,
-  run: (context) => withS3Server((server) => runUnderQuota(context, server)),
+  run: (context) => withS3Server(context, (server) => runUnderQuota(context, server)),
 };
 
 async function runUnderQuota(context: ScenarioContext, server: S3Server): Promise<void> {

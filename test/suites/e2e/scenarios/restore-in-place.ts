@@ -41,7 +41,7 @@ export const RESTORE_IN_PLACE: Scenario = {
   name: "restore in place: under writes, and back again from the old cluster's archive",
   unable: unableToReachS3,
   run: (context) =>
-    withS3Server(async (server) => {
+    withS3Server(context, async (server) => {
       const namespace = await context.createNamespace("in-place");
       const cluster = { namespace, name: "demo" };
       const s3 = { bucket: BUCKET, endpoint: server.endpoint, credentialsSecretName: KEYS };

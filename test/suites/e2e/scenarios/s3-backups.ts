@@ -42,7 +42,7 @@ interface KubernetesEvent extends KubernetesObject {
 export const S3_BACKUPS: Scenario = {
   name: "backup to S3, by hand and by a schedule, and restore from there, under writes",
   unable: unableToReachS3,
-  run: (context) => withS3Server((server) => saveAndRestore(context, server)),
+  run: (context) => withS3Server(context, (server) => saveAndRestore(context, server)),
 };
 
 async function saveAndRestore(context: ScenarioContext, server: S3Server): Promise<void> {

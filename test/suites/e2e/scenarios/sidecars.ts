@@ -39,7 +39,7 @@ const PAIR = { key: "saved", value: "before the backup" };
 export const SIDECARS: Scenario = {
   name: "a sidecar that is injected before the container of backups and restores",
   unable: async (context) => unableToReachS3(context) ?? (await unableToCertify()),
-  run: (context) => withS3Server((server) => backUpBesideSidecars(context, server)),
+  run: (context) => withS3Server(context, (server) => backUpBesideSidecars(context, server)),
 };
 
 async function backUpBesideSidecars(context: ScenarioContext, server: S3Server): Promise<void> {

@@ -73,7 +73,7 @@ const RESTORE_WITHOUT_A_ZONE = zoneScenario(
   "a restore in place while one is down",
   "zone-restore",
   (context, cluster) =>
-    withS3Server((server) =>
+    withS3Server(context, (server) =>
       inManualFolder(context, async (folder) => {
         const { kubernetes, step } = context;
         const { namespace } = cluster;
