@@ -10,7 +10,7 @@ metadata:
     app.kubernetes.io/instance: raft-operator
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: raft-operator
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
     grafana_dashboard: "1"
 data:
   raftcluster.json: |-
@@ -1159,7 +1159,7 @@ metadata:
     app.kubernetes.io/instance: raft-operator
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: raft-operator
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
 spec:
   namespaceSelector:
     any: true
@@ -1206,7 +1206,7 @@ metadata:
     app.kubernetes.io/instance: raft-operator
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: raft-operator
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
 spec:
   namespaceSelector:
     any: true
@@ -1233,7 +1233,7 @@ metadata:
     app.kubernetes.io/instance: raft-operator
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: raft-operator
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
 spec:
   namespaceSelector:
     any: true
@@ -1261,7 +1261,7 @@ metadata:
     app.kubernetes.io/instance: raft-operator
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: raft-operator
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
 spec:
   # Rules for Prometheus, as they are for `rule_files`. The chart puts them into a PrometheusRule.
   # docs/operating/monitoring.md says which labels the scrape jobs must set.
@@ -1916,7 +1916,7 @@ metadata:
     app.kubernetes.io/instance: raft-operator
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: raft-operator
-    app.kubernetes.io/version: 0.7.0
+    app.kubernetes.io/version: 0.8.0
 spec:
   selector:
     # Argo CD replaces app.kubernetes.io/instance.

@@ -9,7 +9,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: kubectl
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -19,7 +19,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
@@ -34,7 +34,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -52,7 +52,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups: [raft.crabmq.io]
@@ -147,7 +147,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -166,7 +166,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   # The permission to create cannot be limited to a name.
@@ -191,7 +191,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -211,7 +211,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: kubectl
     raft.crabmq.io/operator: "raft-operator"
 spec:
@@ -234,7 +234,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: kubectl
 spec:
   replicas: 2
@@ -250,7 +250,7 @@ spec:
         app.kubernetes.io/instance: raft-operator
         app.kubernetes.io/managed-by: kubectl
         app.kubernetes.io/name: raft-operator
-        app.kubernetes.io/version: 0.7.0
+        app.kubernetes.io/version: 0.8.0
     spec:
       serviceAccountName: "raft-operator"
       enableServiceLinks: false
@@ -266,11 +266,11 @@ spec:
       terminationGracePeriodSeconds: 45
       containers:
         - name: operator
-          image: "raftcluster:0.7.0"
+          image: "raftcluster:0.8.0"
           imagePullPolicy: IfNotPresent
           command: [raft-operator]
           args:
-            - --default-node-image=raftcluster:0.7.0
+            - --default-node-image=raftcluster:0.8.0
             - --lease-name=raft-operator
             - --lease-namespace=$(POD_NAMESPACE)
             - --listen-http=[::]:8080

@@ -1,4 +1,4 @@
-# Publishes a version when its tag, such as v0.7.0, is pushed: `npm run release`, then signatures and
+# Publishes a version when its tag, such as v0.8.0, is pushed: `npm run release`, then signatures and
 # provenance. `config.registry` in package.json names the place; the login is for ghcr.io.
 name: Release
 on:

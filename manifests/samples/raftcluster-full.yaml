@@ -12,7 +12,7 @@ spec:
 
   # Image of the members. Default: the operator's own image. It is stored in status.image, so that an upgrade of the operator restarts no pod.
   # For a state machine of your own, build an image FROM ours whose entrypoint is `raft-node --state-machine=...`.
-  # image: raftcluster:0.7.0
+  # image: raftcluster:0.8.0
   imagePullPolicy: IfNotPresent
   # Default: none.
   # imagePullSecrets:

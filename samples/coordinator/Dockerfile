@@ -1,5 +1,5 @@
 # docker build -t coordinator:1 samples/coordinator
-ARG RAFTCLUSTER_IMAGE=raftcluster:0.7.0
+ARG RAFTCLUSTER_IMAGE=raftcluster:0.8.0
 FROM ${RAFTCLUSTER_IMAGE}
 # Files in /app can import the image's own copy of the package raftcluster.
 COPY coordinator.ts consumer.ts /app/

@@ -7,6 +7,8 @@ import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.t
 import { cachedFolder } from "../../support/user-cache.ts";
 
 export interface Release {
+  /** Two releases have the version 0.1.0, so only the commit identifies a release. */
+  readonly version: string;
   readonly commit: string;
   /** The newest format version that it supports. */
   readonly formatVersionMax: number;
@@ -18,32 +20,60 @@ export interface Release {
 }
 
 export const FIRST_RELEASE: Release = {
+  version: "0.1.0",
   commit: "38dc959723a8cbcf4b6ec82415f879c3c70e5f7b",
   formatVersionMax: 1,
   backups: "none",
 };
 
-/** What users run: every later version must work beside them, and open what they stored. */
+/** This is the only release whose members and programs must work beside the present code. */
+export const SUPPORTED_RELEASE: Release = {
+  version: "0.7.0",
+  commit: "60bebcef98bd9015bdffce61653a26c48a6ebacb",
+  formatVersionMax: 19,
+  backups: "timelines",
+};
+
+/** The present code must open the volumes, backups and archives of all these releases. */
 export const RELEASES: readonly Release[] = [
   FIRST_RELEASE,
-  { commit: "df0e41b843a3c75b0814f3addd2811f7ef4eb42b", formatVersionMax: 6, backups: "snapshot" },
-  { commit: "69a77b2320b4101a3214d0d641d9e55bed663e0c", formatVersionMax: 7, backups: "snapshot" },
-  { commit: "c12098344e395c20e6688057d8ea4ddf7c050057", formatVersionMax: 13, backups: "archive" },
   {
+    version: "0.1.0",
+    commit: "df0e41b843a3c75b0814f3addd2811f7ef4eb42b",
+    formatVersionMax: 6,
+    backups: "snapshot",
+  },
+  {
+    version: "0.2.0",
+    commit: "69a77b2320b4101a3214d0d641d9e55bed663e0c",
+    formatVersionMax: 7,
+    backups: "snapshot",
+  },
+  {
+    version: "0.3.0",
+    commit: "c12098344e395c20e6688057d8ea4ddf7c050057",
+    formatVersionMax: 13,
+    backups: "archive",
+  },
+  {
+    version: "0.4.0",
     commit: "fca20b86ea85ce1fcd72b6aa6cfeb96009a55949",
     formatVersionMax: 15,
     backups: "timelines",
   },
   {
+    version: "0.5.0",
     commit: "2744f6bae31b62cbc87f888f7d4f675fdac48bae",
     formatVersionMax: 17,
     backups: "timelines",
   },
   {
+    version: "0.6.0",
     commit: "ae8b5adacb303b9a528133ac68ac8c7cd5e08652",
     formatVersionMax: 18,
     backups: "timelines",
   },
+  SUPPORTED_RELEASE,
 ];
 
 /**
