@@ -44,6 +44,12 @@ export const FORMAT_VERSION_STAMPS = 17;
 export const FORMAT_VERSION_CHECKS = 18;
 export const FORMAT_VERSION_STORED_INDEXES = 19;
 
+/**
+ * Every member must support this format version, which is the newest one of release 0.7.0. The
+ * versions up to it are therefore always usable. Stored data can still have any lower version.
+ */
+export const PEER_FORMAT_MIN: number = FORMAT_VERSION_STORED_INDEXES;
+
 /** Returns true if only a cluster with the key-value store can use this format version. */
 export function isKvFormat(used: number): boolean {
   return used >= FORMAT_VERSION_VALUE_FILES && used < FORMAT_VERSION_STAMPS;
