@@ -63,7 +63,7 @@ export function formatVersionOfBackup(used: number): number {
   return used === FORMAT_VERSION_CHECKPOINTS ? FORMAT_VERSION_KEYSPACES : used;
 }
 
-/** The format versions that this program supports, and reports to its peers and in its status. */
+/** The format versions that this program supports, and reports in its status. */
 export const FORMAT_VERSIONS: { readonly min: number; readonly max: number } = {
   min: FORMAT_VERSION_FIRST,
   max: FORMAT_VERSION_STORED_INDEXES,

@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import type { RunningNode } from "../api/node-access.ts";
 import { servedNodeOf } from "../api/served-node.ts";
 import type { NodeMetrics } from "../core/node-metrics.ts";
-import { FORMAT_VERSIONS } from "../model/format-versions.ts";
+import { FORMAT_VERSIONS, PEER_FORMAT_MIN } from "../model/format-versions.ts";
 import { DEFAULT_RAFT_NODE_LIMITS, RaftNode } from "../node.ts";
 import type { RulesVersions } from "../state-machine/types.ts";
 import { GrpcTransport } from "../transport/grpc-transport.ts";
@@ -163,7 +163,7 @@ function createTransport(
     {
       clusterId,
       self: { nodeId, address, storeId },
-      versions: FORMAT_VERSIONS,
+      versions: { min: PEER_FORMAT_MIN, max: FORMAT_VERSIONS.max },
       ...(rulesVersions === null ? {} : { rulesVersion: rulesVersions.known }),
       tickMs: options.tickMs,
       electionTimeoutMs: options.electionTicks * options.tickMs,

@@ -1,7 +1,7 @@
 import type { ConfState, HardState } from "../raft/types.ts";
 import { ByteReader, ByteWriter, readUint32, writeUint32 } from "../utils/bytes.ts";
 import { crc32c } from "../utils/crc32c.ts";
-import { FORMAT_VERSIONS } from "../model/format-versions.ts";
+import { FORMAT_VERSION_FIRST, FORMAT_VERSIONS } from "../model/format-versions.ts";
 import type { AppliedState, LogBounds } from "./store-state.ts";
 import { type MemberBook, StorageError, type StoreIdentity } from "./types.ts";
 
@@ -273,8 +273,8 @@ export function decodeConfState(bytes: Uint8Array): ConfState {
  * use.
  */
 export function encodeMemberBook(book: MemberBook): Uint8Array {
-  const { formatVersion = FORMAT_VERSIONS.min } = book;
-  const isNewer = formatVersion > FORMAT_VERSIONS.min;
+  const { formatVersion = FORMAT_VERSION_FIRST } = book;
+  const isNewer = formatVersion > FORMAT_VERSION_FIRST;
   return writeRecord(
     "memberBook",
     (writer) => {
@@ -311,7 +311,7 @@ export function decodeMemberBook(bytes: Uint8Array): MemberBook {
       ? { formatVersion: reader.uint32("the format version") }
       : {}),
   }));
-  const { formatVersion: found = FORMAT_VERSIONS.min } = book;
+  const { formatVersion: found = FORMAT_VERSION_FIRST } = book;
   if (found > FORMAT_VERSIONS.max) {
     throw new StorageError(
       `the cluster of this volume uses format version ${found} and this program knows up to ${FORMAT_VERSIONS.max}: run the version that the other members run, or a newer one`,

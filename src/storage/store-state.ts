@@ -1,7 +1,7 @@
 import type { ConfState, Entry, EntryId, HardState, LogIndex, Term } from "../raft/types.ts";
 import { EMPTY_CONF_STATE, INITIAL_HARD_STATE } from "../raft/types.ts";
 import { assert } from "../utils/assert.ts";
-import { FORMAT_VERSIONS } from "../model/format-versions.ts";
+import { FORMAT_VERSION_FIRST } from "../model/format-versions.ts";
 import {
   type ApplyOperations,
   type ClusterRecovery,
@@ -282,7 +282,7 @@ export function stateFilled(state: StoreState, filling: Filling): StoreState {
   );
   const { formatVersion } = filling;
   const memberBook =
-    formatVersion > FORMAT_VERSIONS.min
+    formatVersion > FORMAT_VERSION_FIRST
       ? { ...EMPTY_MEMBER_BOOK, formatVersion }
       : EMPTY_MEMBER_BOOK;
   return {
@@ -330,8 +330,8 @@ export function stateAssigned(state: StoreState, assignment: IdentityAssignment)
   // format version than the default. The new cluster then uses that version from its start.
   const { formatVersion: filled = assignment.initial.memberBook.formatVersion } =
     state.applied.memberBook;
-  const needed = rows?.formatVersion ?? FORMAT_VERSIONS.min;
-  const formatVersion = needed > (filled ?? FORMAT_VERSIONS.min) ? needed : filled;
+  const needed = rows?.formatVersion ?? FORMAT_VERSION_FIRST;
+  const formatVersion = needed > (filled ?? FORMAT_VERSION_FIRST) ? needed : filled;
   const memberBook = {
     ...assignment.initial.memberBook,
     ...(formatVersion === undefined ? {} : { formatVersion }),

@@ -5,7 +5,7 @@ import type { Introduction, PeerAddress } from "./types.ts";
 
 /** A range of format versions, which cover log entries, snapshots, streams and records on disk. */
 export interface VersionRange {
-  /** The lowest data format version that a peer must support: the one that the cluster uses. */
+  /** The lowest data format version that a peer must support, at least the one in use. */
   readonly min: number;
   /** The newest data format version that the member supports. */
   readonly max: number;
@@ -58,7 +58,7 @@ export function checkHello(hello: Hello, policy: HelloPolicy): void {
   const caller = `node ${hello.from.nodeId}`;
   if (max < policy.versions.min) {
     throw new TransportError(
-      `the cluster uses format version ${policy.versions.min} and ${caller} knows up to ${max}: run the version of node ${policy.nodeId} there, or a newer one`,
+      `node ${policy.nodeId} needs peers that support format version ${policy.versions.min}, but ${caller} knows up to ${max}: upgrade ${caller} as docs/operating/upgrading.md describes`,
       { code: "NEWER_FORMAT", min, max },
     );
   }

@@ -9,7 +9,7 @@ import {
 } from "../../raft/index.ts";
 import type { Storage } from "../../storage/types.ts";
 import type { Transport } from "../../transport/types.ts";
-import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_FIRST, FORMAT_VERSIONS } from "../../model/format-versions.ts";
 import { RaftError } from "../errors.ts";
 import type { RaftNodeOptions } from "../node-options.ts";
 import { memberIds } from "./member-book.ts";
@@ -76,7 +76,7 @@ export class FormatAgreement {
    * The format version that the cluster uses, according to the configuration applied on this node.
    */
   get used(): number {
-    return this.#dependencies.storage.memberBook().formatVersion ?? FORMAT_VERSIONS.min;
+    return this.#dependencies.storage.memberBook().formatVersion ?? FORMAT_VERSION_FIRST;
   }
 
   /**
@@ -84,7 +84,7 @@ export class FormatAgreement {
    * member that is not connected counts as supporting only the oldest version.
    */
   get knownByAll(): number {
-    const known = this.#members().map((nodeId) => this.knownBy(nodeId) ?? FORMAT_VERSIONS.min);
+    const known = this.#members().map((nodeId) => this.knownBy(nodeId) ?? FORMAT_VERSION_FIRST);
     return Math.max(this.used, Math.min(FORMAT_VERSIONS.max, ...known));
   }
 

@@ -1,6 +1,6 @@
 import type { ConfChangeRequest, ConfState, LogIndex, NodeId } from "../../raft/index.ts";
 import type { MemberAddress, MemberBook } from "../../storage/types.ts";
-import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_FIRST } from "../../model/format-versions.ts";
 import { decodeFormatContext, decodeMemberContext } from "./member-context.ts";
 
 /** All ids in the configuration, in ascending order, including the outgoing half of a joint one. */
@@ -60,13 +60,13 @@ export function updateMemberBook(
     ...listChanges(applied.change).map((change) => change.nodeId),
   );
   const formatVersion = Math.max(
-    book.formatVersion ?? FORMAT_VERSIONS.min,
-    decodeFormatContext(applied.change.context) ?? FORMAT_VERSIONS.min,
+    book.formatVersion ?? FORMAT_VERSION_FIRST,
+    decodeFormatContext(applied.change.context) ?? FORMAT_VERSION_FIRST,
   );
   return {
     members,
     highestNodeId,
     configurationIndex: applied.index,
-    ...(formatVersion > FORMAT_VERSIONS.min ? { formatVersion } : {}),
+    ...(formatVersion > FORMAT_VERSION_FIRST ? { formatVersion } : {}),
   };
 }

@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { CarriedAccess, CarriedAccessStatus } from "../../api/process-control.ts";
-import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_FIRST } from "../../model/format-versions.ts";
 import { accessDifferences } from "../../state-machine/kv/auth/access-differences.ts";
 import { authFromText, authWrites, storedAuth } from "../../state-machine/kv/auth/auth-rows.ts";
 import { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
@@ -100,7 +100,7 @@ export class AccessCarrier {
       const restored = restoredAccess(sources);
       const formatVersion = formatVersionOfAccess(restored);
       // A cluster that has never had users gets no row of them, which its first format lacks.
-      const isUnused = formatVersion === FORMAT_VERSIONS.min && saved === AuthState.EMPTY;
+      const isUnused = formatVersion === FORMAT_VERSION_FIRST && saved === AuthState.EMPTY;
       return [
         { carried, differences: accessDifferences(sources, restored) },
         { writes: isUnused ? [] : [...authWrites(saved, restored)], formatVersion },

@@ -1,7 +1,11 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { whyNotRecoverable } from "../../core/members/cluster-recovery.ts";
-import { FORMAT_VERSION_STAMPS, FORMAT_VERSIONS, isKvFormat } from "../../model/format-versions.ts";
+import {
+  FORMAT_VERSION_FIRST,
+  FORMAT_VERSION_STAMPS,
+  isKvFormat,
+} from "../../model/format-versions.ts";
 import { DEFAULT_ROCKSDB_STORAGE_OPTIONS } from "../../storage/rocksdb-options.ts";
 import { RocksDbStorage } from "../../storage/rocksdb-storage.ts";
 import { SystemClock } from "../../utils/clock.ts";
@@ -61,7 +65,7 @@ export async function recoverVolume(
       throw new ConfigurationError(`${dataDir}: ${refusal}`);
     }
     const { nodeId, clusterId } = identity;
-    const { members, formatVersion = FORMAT_VERSIONS.min } = storage.memberBook();
+    const { members, formatVersion = FORMAT_VERSION_FIRST } = storage.memberBook();
     const isKv = isKvFormat(formatVersion);
     const other = formatVersion >= FORMAT_VERSION_STAMPS ? "none" : "unknown";
     const keys = isKv ? (mayBeClosed(storage) ? "closed" : "open") : other;

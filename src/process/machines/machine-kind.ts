@@ -3,7 +3,7 @@ import type { MemberAuth } from "../../api/auth/member-auth.ts";
 import type { snapshotFile } from "../../api/maintenance/snapshot-file.ts";
 import type { RunningNode } from "../../api/node-access.ts";
 import type { ApplyWatch } from "../../core/apply-watch.ts";
-import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_FIRST } from "../../model/format-versions.ts";
 import type { HoldPolicy } from "../../model/history-holds.ts";
 import type { RaftNode } from "../../node.ts";
 import type { HistoryBounds } from "../../state-machine/kv/history-window.ts";
@@ -133,5 +133,5 @@ export interface StoppedState {
 }
 
 export function formatUsedBy(storage: Pick<Storage, "memberBook">): number {
-  return storage.memberBook().formatVersion ?? FORMAT_VERSIONS.min;
+  return storage.memberBook().formatVersion ?? FORMAT_VERSION_FIRST;
 }

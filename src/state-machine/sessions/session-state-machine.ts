@@ -1,6 +1,6 @@
 import type { LogIndex } from "../../raft/types.ts";
 import { assert, assertNever } from "../../utils/assert.ts";
-import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_FIRST } from "../../model/format-versions.ts";
 import { HeldChunks } from "../held-chunks.ts";
 import { StateMachineError } from "../errors.ts";
 import type { QueryOrigin, TrialCommand } from "../row-inspection.ts";
@@ -188,8 +188,8 @@ export class SessionStateMachine implements StateMachine {
     }
     const envelope = decodeSessionEnvelope(data);
     return envelope.kind === "open"
-      ? FORMAT_VERSIONS.min
-      : (this.#inner.formatVersionOf?.(envelope.data) ?? FORMAT_VERSIONS.min);
+      ? FORMAT_VERSION_FIRST
+      : (this.#inner.formatVersionOf?.(envelope.data) ?? FORMAT_VERSION_FIRST);
   }
 
   async query(

@@ -101,7 +101,7 @@ describe("a peer's port", () => {
 
     expect(grpcCode).toBe(UNIMPLEMENTED);
     expect(message).toMatch(
-      /uses format version 2 and node 1 knows up to 1: run the version of node 2 there/,
+      /node 2 needs peers that support format version 2, but node 1 knows up to 1: upgrade node 1/,
     );
   });
 
