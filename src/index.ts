@@ -19,10 +19,6 @@ export {
   type WatchingClient,
 } from "./client/index.ts";
 export {
-  MemberContextError,
-  type MemberContextErrorDetail,
-} from "./core/members/member-context.ts";
-export {
   type DefaultNodeDependencies,
   defaultNodeDependencies,
 } from "./core/default-dependencies.ts";
@@ -33,20 +29,14 @@ export {
   type RaftErrorDetail,
 } from "./core/errors.ts";
 export {
-  SnapshotDescriptionError,
-  type SnapshotDescriptionErrorDetail,
-} from "./core/snapshots/snapshot-description.ts";
-export {
   type AddLearnerRequest,
   type AddPeerRequest,
   type CallOptions,
-  DEFAULT_RAFT_NODE_LIMITS,
   DEFAULT_RAFT_NODE_OPTIONS,
   type IncomingSnapshot,
   initialClusterState,
   type Leadership,
   type MembershipCall,
-  NODE_CRASH_POINTS,
   type NodeStatus,
   type ProposalResult,
   RaftNode,
@@ -67,9 +57,6 @@ export {
   type ConfChangeType,
   type ConfChangeV2,
   type ConfState,
-  DEFAULT_RAFT_CONFIG,
-  type Divergence,
-  DivergedError,
   type EntriesResult,
   type Entry,
   type EntryId,
@@ -93,6 +80,7 @@ export {
 } from "./raft/index.ts";
 export { Member, startMember } from "./process/member/member.ts";
 export type { MemberOptions } from "./process/member/member-options.ts";
+export { ConfigurationError } from "./process/process-outcome.ts";
 export {
   type StateMachineErrorCode,
   type StateMachineErrorDetail,
@@ -114,7 +102,6 @@ export type {
 export { HeldChunks } from "./state-machine/held-chunks.ts";
 export type { KvStateMachineOptions } from "./state-machine/kv/kv-options.ts";
 export { KvStateMachine } from "./state-machine/kv/kv-state-machine.ts";
-export { rowStateMachine } from "./state-machine/rows/row-state-machine.ts";
 export type {
   CommandContext,
   Log,
@@ -134,10 +121,9 @@ export {
   encodeSessionProposal,
   type SessionRequest,
 } from "./state-machine/sessions/session-envelope.ts";
-export { SessionMetrics } from "./state-machine/sessions/session-metrics.ts";
 export { hideSessionRows } from "./state-machine/sessions/session-rows.ts";
 export { SessionStateMachine } from "./state-machine/sessions/session-state-machine.ts";
-export { SESSION_LIMITS, type SessionLimits } from "./state-machine/sessions/session-table.ts";
+export type { SessionLimits } from "./state-machine/sessions/session-table.ts";
 export type {
   Command,
   CommandRejection,
@@ -153,7 +139,6 @@ export type {
   StateStage,
   StateStore,
 } from "./state-machine/types.ts";
-export { MemoryDisk } from "./storage/memory/memory-disk.ts";
 export {
   MemoryStorage,
   type MemoryStorageDependencies,
@@ -196,8 +181,8 @@ export {
   type Transport,
   type TransportReceiver,
 } from "./transport/types.ts";
-export { InvariantError } from "./utils/assert.ts";
 export { type Clock, SystemClock } from "./utils/clock.ts";
 export type { KeyValue, KeyValueView, KeyValueWrite, ScanRange } from "./model/key-value.ts";
-export { createLogger, type Logger, type LogLevel, SILENT_LOGGER } from "./utils/logger.ts";
+export { ListenError } from "./utils/listen.ts";
+export { createLogger, type Logger, type LogLevel } from "./utils/logger.ts";
 export { NodeMetrics, type ProposalOutcome } from "./core/node-metrics.ts";

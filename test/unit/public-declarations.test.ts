@@ -7,7 +7,7 @@ beforeAll(() => {
 });
 
 // Many types are inferred, so a change inside a module can change what programs compile against.
-// If a difference is intended and breaks no program, accept it with
+// If a difference is intended, list in CHANGELOG.md what it breaks, and accept it with
 // `npx vitest run public-declarations --update`.
 it("has the public declarations of its snapshot", async () => {
   await expect(publicDeclarations("dist")).toMatchFileSnapshot("public-declarations.txt");

@@ -151,7 +151,7 @@ async function main(): Promise<void> {
   await step("  the library page's example", () => tryLibraryExample(packedProject));
   await step("  the samples", () => trySamples(packedProject));
   await step("  a program in strict TypeScript", () => tryTypedProgram(packedProject));
-  await step("  programs of an earlier release", () => tryReleasedPrograms(packedProject));
+  await step("  programs of the supported release", () => tryReleasedPrograms(packedProject));
   if (Reflect.get(process.features, "typescript")) {
     const shell = shellIn(inRoot("tutorial"));
     await step("the tutorial", () => tryTutorial({ shell }, inRoot(`clone/${archive}`)));

@@ -94,16 +94,12 @@ export async function tryTypedProgram(project: Project): Promise<void> {
 }
 
 /**
- * Programs of an earlier release: the example of its README, its sample, and one that replaces each
- * part of a node. They were compiled with the types of that release and must stay as they are.
+ * Programs that follow the manual of the supported release, which links to `counter.js` and
+ * `own-parts.js` as its examples. They must keep working as they are.
  */
 export async function tryReleasedPrograms(project: Project): Promise<void> {
   const folder = "test/suites/package/programs/released";
   await compile(project, folder);
-  await project.shell.run(`node ${folder}/exports.js`);
-  await project.shell.run(`node ${folder}/later-exports.js`);
-  await project.shell.run(`node ${folder}/definition-exports.js`);
-  await project.shell.run(`node ${folder}/index-exports.js`);
   assert.match(
     await project.shell.run(`node ${folder}/three-nodes.js`),
     /^(entry \d+: applied\n){3}(node \d, (leader|follower): hits = 3\n){3}$/,
