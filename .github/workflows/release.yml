@@ -31,8 +31,6 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # The notes are made from the commits since the last tag.
-          fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:

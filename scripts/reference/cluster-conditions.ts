@@ -117,7 +117,7 @@ const VolumesFull: ReasonText = [
 ];
 const AuthNotEnforced: ReasonText = [
   "A cluster with a custom state machine serves every client although `spec.auth.mode` is `Require`. Either its image is too old to authenticate, or it was open before an upgrade and waits for your confirmation. The message names the addresses of recent anonymous clients.",
-  "[Give the clients credentials, and confirm the switch](older-releases.md#a-cluster-that-was-open-in-spite-of-require).",
+  "[Give the clients credentials, and confirm the switch](../operating/security.md#a-cluster-that-was-open-in-spite-of-require).",
 ];
 const ClaimDeleted: ReasonText = [
   "A member's PersistentVolumeClaim is being deleted, and loses its data with its pod. Rolling updates, suspending and scaling in wait if no majority of the voters would keep its data.",

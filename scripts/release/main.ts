@@ -5,8 +5,7 @@
  * that was interrupted can be repeated.
  *
  * Without `--registry`, `config.registry` in package.json names the place. `--plain-http` is for a
- * registry without TLS; one on loopback needs no option. `--since REVISION` is where the notes
- * begin, by default at the newest tag. Options after `--` are for `buildah build`.
+ * registry without TLS; one on loopback needs no option. Options after `--` are for `buildah build`.
  * `--first-release` is for a registry that denies access to packages that do not exist yet.
  *
  * Exit codes: 0, 1 if something failed, 64 for wrong options, 69 if a program is missing.
@@ -25,7 +24,7 @@ import { join, relative } from "node:path";
 import { parseArgs } from "node:util";
 import { listContents, packChart, writeChecksums, writeManifests } from "./files.ts";
 import { type Image, prepareImage, type Release } from "./image.ts";
-import { changesSince, previousTag, releaseNotes } from "./notes.ts";
+import { releaseNotes } from "./notes.ts";
 import { buildPlugins, krewManifest, NOT_BUILT } from "./plugin.ts";
 import {
   missingPrograms,
@@ -39,13 +38,12 @@ import {
 import { Registry } from "./registry.ts";
 
 const USAGE =
-  "usage: npm run release -- [--registry HOST/PATH] [--github OWNER/REPOSITORY] [--dry-run] [--first-release] [--plain-http] [--since REVISION] [-- OPTION OF BUILDAH BUILD...]";
+  "usage: npm run release -- [--registry HOST/PATH] [--github OWNER/REPOSITORY] [--dry-run] [--first-release] [--plain-http] [-- OPTION OF BUILDAH BUILD...]";
 
 interface Options {
   readonly registry: Registry;
   readonly github: string | null;
   readonly isDryRun: boolean;
-  readonly since: string | null;
   readonly buildOptions: readonly string[];
 }
 
@@ -59,7 +57,6 @@ function readOptions(args: readonly string[]): Options | null {
     options: {
       registry: { type: "string" },
       github: { type: "string" },
-      since: { type: "string" },
       "dry-run": { type: "boolean", default: false },
       "first-release": { type: "boolean", default: false },
       "plain-http": { type: "boolean", default: false },
@@ -75,7 +72,6 @@ function readOptions(args: readonly string[]): Options | null {
         }),
         github: values.github ?? null,
         isDryRun: values["dry-run"],
-        since: values.since ?? null,
         buildOptions: args.slice(end + 1),
       };
 }
@@ -134,9 +130,8 @@ function prepareFiles(release: Release, image: Image, options: Options, place: P
   step("lists of what the images contain (SBOM)", () => listContents(release, image, place));
   step("checksums and release notes", () => {
     writeChecksums(folder);
-    const revision = options.since ?? previousTag(release.version);
-    const notes = releaseNotes(release, image, { revision, changes: changesSince(revision) });
-    writeFileSync(join(folder, "notes.md"), notes);
+    const changelog = readFileSync(join(ROOT, "CHANGELOG.md"), "utf8");
+    writeFileSync(join(folder, "notes.md"), releaseNotes(release, image, changelog));
   });
   return hasChart;
 }

@@ -1,34 +1,26 @@
 import type { Image, Release } from "./image.ts";
 import { NOT_BUILT } from "./plugin.ts";
-import { read } from "./programs.ts";
+import { ReleaseError } from "./programs.ts";
 
-/** What ends up in the image or the chart; other commits concern only developers. */
-const SHIPPED = ["src", "crds", "charts", "Dockerfile", "package.json", "package-lock.json"];
-
-/** The newest tag of an earlier version; null if there is none. */
-export function previousTag(version: string): string | null {
-  const tags = read("git", ["tag", "--merged", "HEAD", "--sort=-version:refname", "--list", "v*"]);
-  const earlier = tags
-    .toString()
-    .split("\n")
-    .filter((tag) => tag !== "" && tag !== `v${version}`);
-  return earlier[0] ?? null;
-}
-
-export function changesSince(revision: string | null): readonly string[] {
-  const range = revision === null ? "HEAD" : `${revision}..HEAD`;
-  const log = read("git", ["log", "--no-merges", "--format=%s", range, "--", ...SHIPPED]);
-  return log
-    .toString()
-    .split("\n")
-    .filter((subject) => subject !== "");
+/** Returns the release's section of the changelog, with links that work outside the repository. */
+function changesOf({ version, commit, source }: Release, changelog: string): string {
+  const heading = `${version}\n`;
+  const section = changelog.split(/^## /m).find((text) => text.startsWith(heading));
+  if (section === undefined) {
+    throw new ReleaseError(`add a section "## ${version}" to CHANGELOG.md first`);
+  }
+  const changes = section.slice(heading.length).trim();
+  return source === null
+    ? changes
+    : changes.replaceAll("](docs/", `](${source}/blob/${commit}/docs/`);
 }
 
 export function releaseNotes(
-  { version }: Release,
+  release: Release,
   { repository, digest }: Pick<Image, "repository" | "digest">,
-  since: { readonly revision: string | null; readonly changes: readonly string[] },
+  changelog: string,
 ): string {
+  const { version } = release;
   const chart = `oci://${repository.replace(/raftcluster$/, "charts/raft-operator")}`;
   const missing = Object.entries(NOT_BUILT).map(([name, reason]) => `- ${name}: ${reason}`);
   return `\`\`\`sh
@@ -41,8 +33,8 @@ Image: \`${repository}:${version}@${digest}\`, for Linux on amd64 and arm64.
 
 ${missing.join("\n")}
 
-## Changes${since.revision === null ? "" : ` since ${since.revision}`}
+## Changes
 
-${since.changes.map((subject) => `- ${subject}`).join("\n")}
+${changesOf(release, changelog)}
 `;
 }

@@ -5,6 +5,7 @@ import { filesLinkedFrom, isBroken, linksOf, proseOf } from "./markdown.ts";
 
 const pages = [
   "README.md",
+  "CHANGELOG.md",
   "CONTRIBUTING.md",
   "SECURITY.md",
   ...["docs", "samples", "src", "test"].flatMap((folder) =>
@@ -31,11 +32,6 @@ function missingFiles(page: string): readonly string[] {
   );
 }
 
-/** These pages only forward old links to the places where their topics are now. */
-const FORWARDING_PAGES = ["encryption", "restored-volumes"].map(
-  (name) => `docs/operating/${name}.md`,
-);
-
 /** These pages are enough to go to production, and are read in this order. */
 const CORE_PATH = [
   "installing",
@@ -51,10 +47,10 @@ const CORE_PATH = [
 const COMMIT_HASH = /\b(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{7,40}\b/g;
 
 describe("the manual", () => {
-  it("links every page from the README or the index, except those that only forward", () => {
+  it("links every page from the README or the index", () => {
     const linked = new Set(["README.md", "docs/README.md"].flatMap(filesLinkedFrom));
 
-    expect(manual.filter((page) => !linked.has(page))).toEqual(FORWARDING_PAGES);
+    expect(manual.filter((page) => !linked.has(page))).toEqual([]);
   });
 
   it("lists the core path in the README, and links each of its pages to the next", () => {

@@ -57,7 +57,8 @@ const QUESTIONS = [
   ["uninstalling completely", INSTALLING, "Remove everything, including the data"],
   ["sending a patch", "CONTRIBUTING.md", "Contributing"],
   ["reporting a vulnerability", "SECURITY.md", "Security policy"],
-  ["what changed between releases", "README.md", "Changelog and contributing"],
+  ["what changed between releases", "CHANGELOG.md", "Changelog"],
+  ["upgrading a very old cluster", "docs/operating/upgrading.md", "Clusters older than 0.7.0"],
 ] as const;
 
 it.each(QUESTIONS)("%s: the README or index links to %s, with the heading", (_, page, heading) => {

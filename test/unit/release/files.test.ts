@@ -73,16 +73,44 @@ it("Krew finds an archive for each processor where the release is", () => {
   });
 });
 
-it("the notes say how to install, and what changed since the last release", () => {
-  const notes = releaseNotes(RELEASE, IMAGE, {
-    revision: "v1.2.2",
-    changes: ["Do more", "Fix it"],
-  });
+const CHANGELOG = `# Changelog
+
+## 1.2.30
+
+Later.
+
+## 1.2.3
+
+### New
+
+- [More](docs/more.md#it)
+
+## 1.2.2
+
+Earlier.
+`;
+
+it("the notes say how to install, and end with the release's section of the changelog", () => {
+  const notes = releaseNotes(RELEASE, IMAGE, CHANGELOG);
 
   expect(notes).toContain(
     "helm install raft-operator oci://registry.example/team/charts/raft-operator --version 1.2.3",
   );
-  expect(notes).toContain("## Changes since v1.2.2\n\n- Do more\n- Fix it\n");
+  expect(notes.split("## Changes\n\n")[1]).toBe("### New\n\n- [More](docs/more.md#it)\n");
+});
+
+it("the notes link to the manual of the released commit", () => {
+  const release = { ...RELEASE, source: "https://github.com/team/raft" };
+
+  expect(releaseNotes(release, IMAGE, CHANGELOG)).toContain(
+    "[More](https://github.com/team/raft/blob/abc/docs/more.md#it)",
+  );
+});
+
+it("refuses a release that the changelog does not describe", () => {
+  expect(() => releaseNotes({ ...RELEASE, version: "1.2.4" }, IMAGE, CHANGELOG)).toThrow(
+    'add a section "## 1.2.4" to CHANGELOG.md',
+  );
 });
 
 it("ships the manifests for an installation without Helm, with the published image", () => {

@@ -37,13 +37,17 @@ it("the manual begins with the published chart once package.json names a registr
   }
 });
 
-it("the table of releases has the disk format of each", () => {
-  const rows = readFileSync(repositoryPath(UPGRADE), "utf8").matchAll(
-    /^\| \d+\.\d+\.\d+[^|]*\|[^|]*\| (\d+) \|/gm,
-  );
+it("the changelog lists every release with its newest disk format, newest first", () => {
+  const { version } = JSON.parse(readFileSync(repositoryPath("package.json"), "utf8")) as {
+    readonly version: string;
+  };
+  const [, ...sections] = readFileSync(repositoryPath("CHANGELOG.md"), "utf8").split(/^## /m);
+  const listed = sections.map((section) => ({
+    version: /^[\d.]+/.exec(section)?.[0],
+    formatVersionMax: Number(/^The newest disk format is (\d+)/m.exec(section)?.[1]),
+  }));
 
-  expect([...rows].map(([, format]) => Number(format))).toEqual([
-    ...RELEASES.map(({ formatVersionMax }) => formatVersionMax),
-    FORMAT_VERSIONS.max,
-  ]);
+  expect([...RELEASES, { version, formatVersionMax: FORMAT_VERSIONS.max }]).toMatchObject(
+    listed.toReversed(),
+  );
 });
