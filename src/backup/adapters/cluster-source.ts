@@ -13,6 +13,7 @@ import {
 import { ARCHIVE, LEASE } from "../../gen/methods.ts";
 import type { raft } from "../../gen/proto.js";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
+import { hasGates } from "../../snapshot-files/gate-rows.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import type { KeyValue } from "../../model/key-value.ts";
 import { GrpcChangeWatch } from "../../etcd-client/change-watch.ts";
@@ -130,7 +131,14 @@ class ObservedMember implements SourceConnection {
     }
     const { clusterId, formatVersion, revision, uptimeMs } = answer;
     const rows = { users: this.#users, leases: answer.leases.map(toRow) };
-    return { clusterId, formatVersion, revision, uptimeMs, ...rows };
+    return {
+      clusterId,
+      formatVersion,
+      revision,
+      uptimeMs,
+      hasGates: hasGates(this.#users),
+      ...rows,
+    };
   }
 
   async leaseIds(): Promise<readonly Int64[]> {
@@ -196,7 +204,7 @@ function toSourceError({ describe }: Cluster, cause: EtcdError): SourceError {
   }
   return new SourceError(
     problem?.kind === "customMachine"
-      ? "the member cannot be archived: it needs this release or a newer one, and the default state machine"
+      ? "the member cannot be archived: it needs release 0.7.0 or later, and the default state machine"
       : describe(cause.failure),
     { cause },
   );

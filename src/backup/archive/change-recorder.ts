@@ -1,4 +1,3 @@
-import type { WatchStep } from "../../model/changes.ts";
 import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
 import type { ChangeFileEntry } from "./archive-index.ts";
 import { encodeChanges, type HistoryFacts, type Mark } from "./change-file.ts";
@@ -123,6 +122,8 @@ interface Session {
   readonly connection: SourceConnection;
   readonly watch: RevisionReader;
   readonly leases: LeaseReader;
+  /** The users at the last poll whose changes are all recorded, or null before the first one. */
+  users: Mark["users"] | null;
 }
 
 type Break = Exclude<Continuity, { readonly kind: "same" }>;
@@ -347,7 +348,7 @@ export class ChangeRecorder {
     const { clock } = this.#dependencies;
     using watch = new RevisionReader(connection.watch(run.file.last + 1));
     this.#leases = new LeaseReader({ connection, clock });
-    const session = { run, connection, watch, leases: this.#leases };
+    const session: Session = { run, connection, watch, leases: this.#leases, users: null };
     for (;;) {
       const isLast = stop.aborted;
       const why = await this.#catchUp(await this.#nextMark(session), session, isLast);
@@ -408,6 +409,7 @@ export class ChangeRecorder {
   async #catchUp(mark: Mark, session: Session, isLast: boolean): Promise<string | null> {
     const { run, connection, watch, leases } = session;
     const isLate = run.file.isLate(mark);
+    const mayJump = this.#mayHaveJumped(mark, session);
     const record = (reading: Reading | null): void => {
       if (reading !== null) {
         run.file.addLeases({ ...reading, timeMs: mark.timeMs, revision: mark.revision });
@@ -423,7 +425,9 @@ export class ChangeRecorder {
       if (step.kind === "lost") {
         return step.why;
       }
-      if (!this.#continues(step, run.file.last)) {
+      // Without a jump, a revision that is skipped or has no changes means that they were lost.
+      const isNext = step.revision === run.file.last + 1 && step.changes.length > 0;
+      if (!(mayJump ? step.revision > run.file.last : isNext)) {
         return `the watch has continued with revision ${step.revision}`;
       }
       const changes = encodeChanges(step.changes);
@@ -432,6 +436,7 @@ export class ChangeRecorder {
       leases.noteChanges(step.changes);
     }
     run.file.addMark(mark);
+    session.users = mark.users;
     run.fingerprints.renewIfDue(connection, mark.revision);
     record(await leases.read({ mustList: isLast }));
     if (isLast) {
@@ -443,12 +448,14 @@ export class ChangeRecorder {
   }
 
   /**
-   * Returns true if a step of the watch can follow the revision `last`. In a cluster whose format
-   * has no jumps, a revision without changes means that they were lost.
+   * Returns false if every revision since the previous poll must have a change. The revision jumps
+   * only while a keyspace is filled or opened, and that keyspace then has a gate among the rows of
+   * the users. A gate disappears with its tenant, so any change of these rows may hide one.
    */
-  #continues({ revision, changes }: WatchStep & { kind: "revision" }, last: number): boolean {
-    const mayJump = (this.#latest?.observation.formatVersion ?? 0) >= FORMAT_VERSION_KEYSPACES;
-    return mayJump ? revision > last : revision === last + 1 && changes.length > 0;
+  #mayHaveJumped({ users }: Mark, session: Session): boolean {
+    const { formatVersion = 0, hasGates = false } = this.#latest?.observation ?? {};
+    const mayHaveGates = users === session.users ? hasGates : users.length > 0;
+    return formatVersion >= FORMAT_VERSION_KEYSPACES && mayHaveGates;
   }
 
   async #awaitLastHash({ run, connection }: Session): Promise<void> {

@@ -29,12 +29,14 @@ export interface Observation {
   readonly clusterId: string;
   readonly formatVersion: number;
   readonly revision: number;
-  /** How long the member's process has been running. It is 0 for a member of release 0.3.0. */
+  /** How long the member's process has been running. */
   readonly uptimeMs: number;
   /**
    * The rows of users, roles and tenants. The same array is returned as long as they do not change.
    */
   readonly users: readonly KeyValue[];
+  /** True if `users` has the gate of a keyspace that has ever been closed. */
+  readonly hasGates: boolean;
   /**
    * The stored records of the leases whose ids the archiver passed to `observe`. Leases that do not
    * exist are left out.

@@ -60,7 +60,7 @@ async function archive(
     ...nothing,
     observe: async () => {
       const revision = 1 + (elapsedMs * WRITES_A_SECOND) / 1000;
-      return { ...CLUSTER, revision, users, leases: [], uptimeMs: 0 };
+      return { ...CLUSTER, revision, users, hasGates: false, leases: [], uptimeMs: 0 };
     },
     leaseIds: async () => [],
     hash: async () => 1,

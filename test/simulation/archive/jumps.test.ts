@@ -27,14 +27,27 @@ describe("an archive whose cluster skips revisions", () => {
     expect(await restoreAndCompare(world, { kind: "revision", revision })).toMatchObject({
       revision,
     });
-    // Older releases refuse a file because of this version.
+    // A restore accepts a jump only in a file with this version.
     const versions = [...world.bucket]
       .flatMap(([name, bytes]) => (name.endsWith(".changes") ? decodeChangeFile(name, bytes) : []))
       .flatMap(({ last, formatVersion }) => (last > revision ? formatVersion : []));
     expect(new Set(versions)).toEqual(new Set([FORMAT_VERSION_KEYSPACES]));
   });
 
-  it.each(["compacted beside a jump", "dropped by a cluster that cannot jump"])(
+  it("has no gap if the tenant that caused a jump is deleted before the next poll", async () => {
+    const world = createWorld(1);
+    const writer = new Writer(world, ROOMY);
+    await write(world, 15);
+    await world.cluster.jump(1e9);
+    await world.cluster.forgetGates();
+    await world.time.advance(20_000);
+
+    const { gaps, periods } = await timelineIn(world.bucket);
+    expect([gaps, writer.events.map(({ event }) => event)]).toEqual([[], ["snapshot"]]);
+    expect(periods.at(-1)?.untilRevision).toBe(world.cluster.revision);
+  });
+
+  it.each(["compacted beside a jump", "dropped by a cluster that has never jumped"])(
     "reports a gap for a change that was %s",
     async (how) => {
       const world = createWorld(2);

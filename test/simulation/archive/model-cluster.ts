@@ -2,14 +2,15 @@ import { snapshotFile } from "../../../src/api/maintenance/snapshot-file.ts";
 import type { Observation } from "../../../src/backup/archive/change-source.ts";
 import { joinPieces } from "../../../src/backup/backup-destination.ts";
 import type { Change } from "../../../src/model/changes.ts";
+import { hasGates } from "../../../src/snapshot-files/gate-rows.ts";
 import { authWrites } from "../../../src/state-machine/kv/auth/auth-rows.ts";
 import { AuthState } from "../../../src/state-machine/kv/auth/auth-state.ts";
 import { encodeLease, leaseKey } from "../../../src/state-machine/kv/rows/lease-rows.ts";
 import type { Int64 } from "../../../src/utils/bytes.ts";
 import { crc32c } from "../../../src/utils/crc32c.ts";
 import {
-  FORMAT_VERSION_KEYSPACES,
-  FORMAT_VERSION_USERS,
+  FORMAT_VERSION_CHECKPOINTS,
+  formatVersionOfBackup,
 } from "../../../src/model/format-versions.ts";
 import { heldRevision } from "../../../src/model/history-holds.ts";
 import type { KeyValue } from "../../../src/model/key-value.ts";
@@ -21,6 +22,8 @@ import type { VirtualTime } from "../../support/virtual-time.ts";
 const KEYS = ["a", "a\0", "b", "c", "d", "e", "f", "g"];
 const LEASES: readonly Int64[] = [1, -7, 2n ** 62n + 1n];
 const USERS = ["ann", "bob", "eve"];
+/** The format that a new cluster reports to its backups. */
+const FORMAT_VERSION = formatVersionOfBackup(FORMAT_VERSION_CHECKPOINTS);
 
 type ModelRecord = NonNullable<Change["record"]> & { readonly modRevision: number };
 
@@ -63,7 +66,6 @@ export class ModelCluster {
   #held: readonly number[] = [];
   /** The share of the random changes that are jumps of the revision. */
   jumpPercent = 0;
-  #formatVersion = FORMAT_VERSION_USERS;
   readonly clusterId: string;
   /** When this history was the cluster's. It has the earlier revisions in common with another. */
   readonly startedMs: number;
@@ -116,6 +118,12 @@ export class ModelCluster {
   /** Raises the revision. With a key, a record with a past of its own is copied at the new one. */
   async jump(by: number, key: string | null = null): Promise<void> {
     await this.#play({ kind: "jump", by, key, timeMs: this.#time.now() });
+  }
+
+  /** Reports the rows as after the deletion of a tenant, whose gate disappears with it. */
+  async forgetGates(): Promise<void> {
+    await this.#toggleUser("tenant");
+    this.#userRows = this.#userRows.filter((row) => !hasGates([row]));
   }
 
   async change(random: Random): Promise<void> {
@@ -202,8 +210,8 @@ export class ModelCluster {
   async #jump(revision: number, key: string | null): Promise<void> {
     const record = { createRevision: revision - 1, version: 7, lease: 0, value: Buffer.from("c") };
     const changes = key === null ? [] : [{ revision, key: Buffer.from(key), record }];
-    this.#formatVersion = FORMAT_VERSION_KEYSPACES;
     await copyAndOpen(this.#driver, { revision, changes });
+    this.#readUserRows();
     this.#commit(key === null ? [] : [[key, record]], revision);
   }
 
@@ -239,6 +247,10 @@ export class ModelCluster {
     await this.#driver.done({ type: "auth", change });
     const names = exists ? before.filter((other) => other !== name) : [...before, name].sort();
     this.userSets.push({ timeMs: this.#stepMs, names });
+    this.#readUserRows();
+  }
+
+  #readUserRows(): void {
     this.#userRows = [...authWrites(AuthState.EMPTY, this.#driver.machine.auth.state)].flatMap(
       (write) => (write.op === "put" ? [{ key: write.key, value: write.value }] : []),
     );
@@ -263,9 +275,10 @@ export class ModelCluster {
     return {
       clusterId: this.clusterId,
       uptimeMs: this.#time.now() - this.startedMs,
-      formatVersion: this.#formatVersion,
+      formatVersion: FORMAT_VERSION,
       revision: this.revision,
       users: this.#userRows,
+      hasGates: hasGates(this.#userRows),
       leases: leases.flatMap((id) => {
         const lease = this.#driver.machine.leases().get(id);
         return lease === null ? [] : [{ key: leaseKey(id), value: encodeLease(lease) }];
@@ -289,7 +302,7 @@ export class ModelCluster {
       chunkBytesMax: 1 << 18,
       signal,
     });
-    const header = { program: "0", formatVersion: this.#formatVersion, clusterId: this.clusterId };
+    const header = { program: "0", formatVersion: FORMAT_VERSION, clusterId: this.clusterId };
     return { revision, bytes: await joinPieces(snapshotFile({ ...header, revision }, chunks)) };
   }
 }
