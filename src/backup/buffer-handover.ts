@@ -230,7 +230,7 @@ async function findHosts({ peers, note, signal }: Takeover): Promise<readonly st
 
 /**
  * Asks one address for files that an earlier archiver has not uploaded yet. Only a refusal means
- * "none": this pod itself and older releases refuse the connection, and an archiver of another
+ * "none": this pod itself refuses the connection, and an archiver of another
  * folder refuses the TLS handshake. A timeout or a broken connection means "unknown".
  */
 async function findOffer(

@@ -1,7 +1,5 @@
 import { CLIENT } from "../gen/methods.ts";
 import type { raft } from "../gen/proto.js";
-import { RPC_CODE } from "../grpc/rpc-error.ts";
-import { isCallError } from "../grpc/unary-client.ts";
 import type { ClientEnvironment, MemberCall, MemberChannel, MemberStream } from "./environment.ts";
 
 /**
@@ -9,9 +7,6 @@ import type { ClientEnvironment, MemberCall, MemberChannel, MemberStream } from 
  * never accepts the connection, and a stopped process never responds.
  */
 const ANSWER_MAX_MS = 5000;
-
-/** A member's list of the cluster's members; null if its release does not have the Members RPC. */
-export type MemberList = raft.v1.MembersResponse | null;
 
 /** A channel to one member. */
 export class MemberConnection implements Disposable {
@@ -60,16 +55,9 @@ export class MemberConnection implements Disposable {
    *
    * @throws CallError that says why this member cannot be used.
    */
-  async members(signal: AbortSignal): Promise<MemberList> {
+  async members(signal: AbortSignal): Promise<raft.v1.MembersResponse> {
     const deadlineMs = this.#clock.now() + ANSWER_MAX_MS;
-    try {
-      return await this.#channel.call({ method: CLIENT.Members, request: {}, deadlineMs, signal });
-    } catch (error) {
-      if (isCallError(error) && error.code === RPC_CODE.UNIMPLEMENTED) {
-        return null;
-      }
-      throw error;
-    }
+    return await this.#channel.call({ method: CLIENT.Members, request: {}, deadlineMs, signal });
   }
 
   /** Closes the channel as soon as the requests in flight have received their responses. */

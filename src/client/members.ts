@@ -1,3 +1,4 @@
+import type { raft } from "../gen/proto.js";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { type CallError, isCallError } from "../grpc/unary-client.ts";
 import { Backoff, type BackoffOptions } from "../utils/backoff.ts";
@@ -5,7 +6,7 @@ import { createDeferred } from "../utils/deferred.ts";
 import { onSharedAbort } from "../utils/on-abort.ts";
 import { errorText } from "../utils/thrown.ts";
 import type { ClientEnvironment } from "./environment.ts";
-import { MemberConnection, type MemberList } from "./member-connection.ts";
+import { MemberConnection } from "./member-connection.ts";
 
 /** A request triggers a refresh of the member list if the list is older than this. */
 const LIST_AGE_MAX_MS = 5000;
@@ -31,7 +32,8 @@ export class NoMemberError extends Error {
 /** A member that has responded, and the member list that it returned. */
 interface Found {
   readonly connection: MemberConnection;
-  readonly list: MemberList;
+  /** It is null if the member has refused the credentials. */
+  readonly list: raft.v1.MembersResponse | null;
 }
 
 /**
@@ -68,10 +70,7 @@ export class Members {
     this.#stay = new Backoff(STAY, dependencies.environment);
   }
 
-  /**
-   * The id of the cluster that the client last connected to; empty if its members do not report
-   * one.
-   */
+  /** The id of the cluster that the client last connected to. It is empty before that. */
   get clusterId(): string {
     return this.#clusterId;
   }
@@ -209,7 +208,7 @@ export class Members {
   async #ask(connection: MemberConnection): Promise<Found> {
     const list = await this.#list(connection);
     const isGiven = this.#given.includes(connection.address);
-    if (!isGiven && list !== null && list.clusterId !== this.#clusterId) {
+    if (!isGiven && list.clusterId !== this.#clusterId) {
       throw new Error(`${connection.address} belongs to cluster ${list.clusterId}`);
     }
     return { connection, list };
@@ -219,21 +218,16 @@ export class Members {
    * Calls the Members RPC with an abort signal of its own. Calls to an unresponsive member can pile
    * up, and Node.js would warn if more than ten of them listened to the client's signal.
    */
-  async #list(connection: MemberConnection): Promise<MemberList> {
+  async #list(connection: MemberConnection): Promise<raft.v1.MembersResponse> {
     this.#closed.throwIfAborted();
     const ended = new AbortController();
     using _listening = onSharedAbort(this.#closed, () => ended.abort(this.#closed.reason));
     return await connection.members(ended.signal);
   }
 
-  #learn(list: MemberList): void {
+  #learn(list: Found["list"]): void {
     this.#listedMs = this.environment.clock.now();
-    if (list === null) {
-      // The member runs an older release that cannot list the cluster's members. A response with a
-      // newer Raft term normally makes the client fetch that list again. An infinite term prevents
-      // those useless attempts.
-      this.#term = Infinity;
-    } else {
+    if (list !== null) {
       this.#clusterId = list.clusterId;
       this.#term = list.term;
       this.#learned = list.members.flatMap(({ clientAddress }) =>
@@ -302,5 +296,10 @@ function isUnauthenticated(error: unknown): boolean {
  */
 function reasonOf(error: unknown): string {
   const first: unknown = error instanceof AggregateError ? error.errors[0] : error;
-  return isCallError(first) ? first.details : errorText(first);
+  if (!isCallError(first)) {
+    return errorText(first);
+  }
+  return first.code === RPC_CODE.UNIMPLEMENTED
+    ? "this is not the client port of a raftcluster member, or its release is before 0.7.0"
+    : first.details;
 }

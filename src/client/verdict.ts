@@ -1,9 +1,4 @@
-import {
-  type CommandRefusal,
-  LEADER_TRAILER,
-  NOT_DONE_TRAILER,
-  REFUSAL_TRAILER,
-} from "../api/status.ts";
+import { LEADER_TRAILER, NOT_DONE_TRAILER, REFUSAL_TRAILER } from "../api/status.ts";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import type { CallError } from "../grpc/unary-client.ts";
 import type { CommandOutcome } from "./client-error.ts";
@@ -59,24 +54,15 @@ const DECISIVE: ReadonlySet<number> = new Set([
 ]);
 
 /**
- * A member says why it refused a command of a client session in the gRPC trailer `raft-refusal`.
- * Older releases do not send that trailer, so their reasons are recognized by how the error message
- * begins.
- */
-const SESSION_TEXTS: readonly (readonly [RegExp, CommandRefusal])[] = [
-  [/^session \d+ is not known: /, "session-ended"],
-  [/^sequence \d+ of session \d+ was done, /, "result-not-kept"],
-];
-
-/**
  * Decides whether to retry a request after a failed attempt. `before` is what is known from the
  * earlier attempts.
  */
 export function judge(
-  error: Pick<CallError, "code" | "details" | "metadata">,
+  error: Pick<CallError, "code" | "metadata">,
   { kind, before }: { readonly kind: RequestKind; readonly before: Progress },
 ): Verdict {
   const { code, metadata } = error;
+  const [refusal] = metadata.get(REFUSAL_TRAILER);
   // Retry if the error has a gRPC trailer which proves that the attempt had no effect. One trailer
   // says so explicitly. The other names the leader, and comes from a member that did not forward
   // the request there.
@@ -92,7 +78,7 @@ export function judge(
   }
   // Another member would only stall on the same command. An earlier attempt may have passed its own
   // trial run on other rows.
-  if (refusalOf(error) === "trial") {
+  if (refusal === "trial") {
     return { kind: "fail", outcome: before.isUncertain ? "unknown" : "notDone" };
   }
   const isRepeatable = kind === "sessionCommand" || kind === "keyedCommand";
@@ -101,11 +87,10 @@ export function judge(
     return { kind: "fail", outcome: "unknown" };
   }
   // The state machine's own refusal is the kept result of every attempt, whatever its code.
-  if (isRepeatable && refusalOf(error) === "state-machine") {
+  if (isRepeatable && refusal === "state-machine") {
     return { kind: "fail", outcome: "notDone" };
   }
   if (isRepeatable && code === RPC_CODE.FAILED_PRECONDITION) {
-    const refusal = refusalOf(error);
     if (refusal === "session-ended") {
       return before.isUncertain ? { kind: "fail", outcome: "unknown" } : { kind: "sessionEnded" };
     }
@@ -120,9 +105,4 @@ export function judge(
   return before.isUncertain && !DECISIVE.has(code)
     ? { kind: "repeat", progress: before }
     : { kind: "fail", outcome: "notDone" };
-}
-
-function refusalOf({ details, metadata }: Pick<CallError, "details" | "metadata">): unknown {
-  const [reason] = metadata.get(REFUSAL_TRAILER);
-  return reason ?? SESSION_TEXTS.find(([text]) => text.test(details))?.[1];
 }

@@ -12,8 +12,8 @@ export function holdName(prefix: string, destination: string): string {
 
 /**
  * Creates or renews a hold on a cluster's history, or releases it if there are no revisions.
- * Returns why the member refuses that, or null. It also returns null for etcd and older releases,
- * which have no holds.
+ * Returns why the member refuses that, or null. It also returns null for a server without holds,
+ * such as an etcd.
  *
  * @throws EtcdError for other failures, such as an outage.
  */

@@ -73,12 +73,11 @@ export class TenantCapacity {
   }
 
   /**
-   * True if all members support exempting the tenant's old key versions, such as those that a
-   * restore overwrites, from its storage limit. That needs a recent release, and a caller who is
-   * root rather than the tenant's own user.
+   * True if the tenant's old key versions, such as those that a restore overwrites, can be exempted
+   * from its storage limit. That needs a caller who is root rather than the tenant's own user.
    */
   get releasesHistory(): boolean {
-    return this.#facts.every(({ isOlderRelease, isOwnLogin }) => !isOlderRelease && !isOwnLogin);
+    return this.#facts.every(({ isOwnLogin }) => !isOwnLogin);
   }
 
   /** @throws KeyRestoreError if the members would refuse a put of this key for its size. */
@@ -116,7 +115,7 @@ export class TenantCapacity {
     const total = storedBytes + addedBytes;
     if (limitBytes > 0 && !this.releasesHistory && addedBytes > 0 && total > limitBytes) {
       throw refusal(
-        `${name} would store ${size(total)} including the replaced keys, but its limit is ${size(limitBytes)}. Raise spec.limits.storage of its RaftUser, or restore as the cluster's owner once all members run this release`,
+        `${name} would store ${size(total)} including the replaced keys, but its limit is ${size(limitBytes)}. Raise spec.limits.storage of its RaftUser, or restore as the cluster's owner`,
       );
     }
     const tightest = tightestOf(this.#facts);

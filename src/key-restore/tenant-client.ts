@@ -11,6 +11,7 @@ import { RPC_CODE } from "../grpc/rpc-error.ts";
 import type { CallError } from "../grpc/unary-client.ts";
 import type { ClientMethod } from "../grpc/unary-client.ts";
 import { CLOSED_KEYSPACE_HEADER } from "../model/keyspaces.ts";
+import { tooOldText } from "../model/too-old.ts";
 import type { TenantState } from "../snapshot-files/tenant-snapshot.ts";
 import type { Int64 } from "../utils/bytes.ts";
 import { readFromAnyMember } from "../etcd-client/any-member.ts";
@@ -33,12 +34,6 @@ const CALLS_AT_ONCE = 16;
  */
 const CONNECT_OTHER_MS = 3000;
 /**
- * The assumed size limit of one write, for members of older releases, which do not report their
- * limit. It is the default of `--request-bytes-max`, minus 8 bytes because each Raft log entry also
- * records which user sent the write.
- */
-const OLDER_COMMAND_BYTES_MAX = 1.5 * 1024 * 1024 - 8;
-/**
  * The most attempts at one write of a tenant's restore. The restore grants a lease and then puts
  * the keys that use it; a short lease may expire in between, and then both steps are retried.
  */
@@ -48,11 +43,6 @@ export interface MemberCapacity extends RestoreFacts {
   readonly endpoint: string;
   /** The bytes that the tenant stores now, including old versions of its keys. */
   readonly storedBytes: number;
-  /**
-   * True if the member runs an older release, which does not tell the root user the tenant's
-   * storage limit or its number of open watches.
-   */
-  readonly isOlderRelease: boolean;
 }
 
 /** Acts as one tenant: the member confines every call to that tenant's keys and leases. */
@@ -187,7 +177,7 @@ export class TenantClient implements Disposable {
       // The server has ignored the gRPC header that confines calls to one tenant, so it would
       // return everybody's keys.
       throw new KeyRestoreError(
-        `${member.endpoint} has no tenants: it is an etcd, or runs an older release`,
+        `${member.endpoint} has no tenants: it is an etcd, or runs a release before 0.7.0`,
         "inapplicable",
       );
     }
@@ -212,32 +202,17 @@ export class TenantClient implements Disposable {
     return await this.#outsideTenant(() => this.#member.call(method, request));
   }
 
+  /** @throws KeyRestoreError if the member is too old to report its limits. */
   async capacity(): Promise<MemberCapacity> {
     const { endpoint } = this.#member;
     const [facts] = (await this.#member.trailersOf(MAINTENANCE.Status, {})).get(
       RESTORE_FACTS_TRAILER,
     );
-    const { dbSize: storedBytes, dbSizeQuota: limitBytes } = await this.#member.call(
-      MAINTENANCE.Status,
-      {},
-    );
-    if (typeof facts === "string") {
-      return { ...parseRestoreFacts(facts), endpoint, storedBytes, isOlderRelease: false };
+    if (typeof facts !== "string") {
+      throw new KeyRestoreError(tooOldText(endpoint), "refused");
     }
-    const volume = await this.#outsideTenant(() => this.#member.call(MAINTENANCE.Status, {}));
-    return {
-      endpoint,
-      storedBytes,
-      limitBytes,
-      commandBytesMax: OLDER_COMMAND_BYTES_MAX,
-      watches: 0,
-      spareBytes:
-        limitBytes > 0 || volume.dbSizeQuota === 0
-          ? null
-          : Math.max(0, volume.dbSizeQuota - volume.dbSize),
-      isOwnLogin: limitBytes > 0,
-      isOlderRelease: true,
-    };
+    const { dbSize: storedBytes } = await this.#member.call(MAINTENANCE.Status, {});
+    return { ...parseRestoreFacts(facts), endpoint, storedBytes };
   }
 
   /** Returns the cluster's revision. */

@@ -42,8 +42,8 @@ export class TenantGate {
   }
 
   /**
-   * Returns null if the tenant cannot be closed, because a member runs an older release or the
-   * caller is not the cluster's owner.
+   * Returns null if the tenant cannot be closed, because the caller is not the cluster's owner or
+   * the members cannot close tenants at present.
    *
    * @throws KeyRestoreError or EtcdError if a mirror has closed the tenant or its cluster.
    */

@@ -263,7 +263,7 @@ class GateFence implements Fence {
 
   #whyNotClose(facts: KeyspaceFacts, isIgnored?: (reason: ClosedReason) => boolean): string | null {
     if (!facts.isSupported) {
-      return "a member of the source is down or runs a release without mirrors. Upgrade the source, and start all its members";
+      return "a member of the source is down or runs a release before 0.7.0. Upgrade the source, and start all its members";
     }
     return whyClosedByOthers(facts, this.#owner.mark, isIgnored);
   }

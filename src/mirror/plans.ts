@@ -23,7 +23,7 @@ export interface PromotionRequest {
   readonly mode: "planned" | "clientsStopped";
   readonly isDryRun: boolean;
   readonly atMs: number;
-  /** Older releases of `promote` do not set this, and older mirrors ignore it. */
+  /** Plans that earlier releases have stored lack this field. */
   readonly needsConfirmation?: true;
 }
 
@@ -45,7 +45,7 @@ export interface Promoted {
   readonly hidesHistory: boolean;
   /** The time from raising the fence until the target was asked to open. */
   readonly fencedMs: number;
-  /** The time of a failover by the clock of `promote`. Releases before 0.7.0 do not record it. */
+  /** The time of a failover by the clock of `promote`. Plans stored before 0.7.0 lack it. */
   readonly failedOverAtMs?: number;
   /** True if the source had been set back before a failover. */
   readonly isForked?: boolean;
@@ -77,7 +77,7 @@ export interface MirrorPlan {
   /** The uid of the RaftMirror whose pods keep the fence in place after the promotion. */
   readonly guardId: string | null;
   readonly source: SourceId;
-  /** The identity of the source's tenant, unless a member or the mirror is older than 0.7.0. */
+  /** The identity of the source's tenant. Plans stored before 0.7.0 lack it. */
   readonly sourceIdentity?: string | undefined;
   readonly sourceText: string;
   readonly target?: FenceRecord["target"];

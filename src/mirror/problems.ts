@@ -5,7 +5,7 @@ export const MIRROR_PROBLEMS = {
   SourceRefused:
     "The source rejects the mirror's credentials or requests. Give the mirror the credentials of a root user, and check the name of the source's tenant.",
   SourceUnsupported:
-    "The source's watches may lose events. Upgrade it to etcd 3.5.18 or newer. A custom state machine cannot be a source.",
+    "The source's watches may lose events. Upgrade it to etcd 3.5.18 or newer, or to raftcluster 0.7.0 or newer. A custom state machine cannot be a source.",
   SourceEmpty: "The source has no key with the prefix. Correct the prefix.",
   SourceHasTenants:
     "One tenant would get the data of all tenants of the source. Name the tenant to move in `spec.source.tenant` or with `--from-tenant`.",
@@ -21,7 +21,7 @@ export const MIRROR_PROBLEMS = {
   TargetRefused:
     "The target rejects the mirror's requests. Create the tenant if it is missing, and let the mirror log in as root.",
   TargetUnsupported:
-    "A member of the target is down or runs a release without mirrors. Upgrade the cluster, and start all members.",
+    "A member of the target is down or runs a release before 0.7.0. Upgrade the cluster, and start all members.",
   TargetNotEmpty:
     "The target has keys of its own. Use a new, empty cluster or tenant. A target may only have keys if you reverse a mirror after a planned promotion, and the former source has stayed closed since.",
   TargetBusy:

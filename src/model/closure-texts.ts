@@ -31,16 +31,12 @@ export function explainClosure(
   return reasons.map((reason) => `${CAUSES[reason]}: ${remedies[reason]}`);
 }
 
-/** Reads the reasons in a tenant's status. Members before 0.7.0 send only `closedAs`. */
+/** Reads the reasons in a tenant's status. Those that only a later release knows are left out. */
 export function reportedReasons(status: {
   readonly closedReasons?: readonly string[] | null;
   readonly closedAs?: string | null;
 }): readonly ClosedReason[] {
-  const { closedReasons, closedAs } = status;
-  const words = closedReasons?.length
-    ? closedReasons
-    : [closedAs === "target" ? "copying" : closedAs];
-  return CLOSED_REASONS.filter((reason) => words.includes(reason));
+  return CLOSED_REASONS.filter((reason) => status.closedReasons?.includes(reason));
 }
 
 export function toReasonsTrailer(reasons: readonly ClosedReason[], prefix: string): string {

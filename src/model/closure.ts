@@ -136,7 +136,7 @@ export function entriesFor(
     : [close];
 }
 
-/** Accepts the wrappers in any order, because older releases put theirs around any plan. */
+/** Accepts the wrappers in any order, because plans stored before 0.7.0 have no fixed order. */
 function unwrapped(plan: string): Closure {
   const prefix = PREFIXES.find(([, text]) => plan.startsWith(text));
   if (prefix !== undefined) {

@@ -32,7 +32,7 @@ export interface HoldPolicy {
 
 /**
  * With this metadata set to "1", root can read, hash and watch the revisions that a client has
- * compacted, but whose rows are still stored. etcd and older releases ignore it.
+ * compacted, but whose rows are still stored. etcd ignores it.
  */
 export const HELD_HISTORY_HEADER = "raft-held-history";
 

@@ -177,14 +177,14 @@ export interface KeyspaceFacts {
   readonly clusterId: number;
   /** The ids of the clusters that this one has replaced, by a recovery or a restore in place. */
   readonly earlierClusterIds?: readonly number[];
-  /** Tells a tenant from others that have had its name. Members before 0.7.0 do not report it. */
+  /** Tells a tenant from others that have had its name. The whole cluster has none. */
   readonly identity?: string | undefined;
   readonly revision: number;
   readonly gate: Gate;
   readonly progress: CopyProgress;
   /** True if the whole cluster is closed, which also keeps the clients of its tenants out. */
   readonly isClusterClosed: boolean;
-  /** False while a member runs a release that cannot close keyspaces. */
+  /** A member of 0.7.0 reports false while another is down, until the cluster uses format 15. */
   readonly isSupported: boolean;
   readonly authMode: string;
   readonly requestBytesMax: number;

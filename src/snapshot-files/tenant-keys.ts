@@ -17,7 +17,7 @@ import type { KeyValue } from "../model/key-value.ts";
 import { isBeingRestored } from "../model/restore-gate.ts";
 import { WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { ConfigurationError } from "../process/process-outcome.ts";
-import { fitOf, type SavedKeyspace, type TargetKeyspace } from "./file-fit.ts";
+import { fitOf, type TargetKeyspace } from "./file-fit.ts";
 import { stageWithAuth } from "./restored-users.ts";
 import { rowsStage } from "./row-stages.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -102,7 +102,7 @@ export async function withTenantKeys<T>(
 export async function withPrefixKeys<T>(
   request: ScratchRequest & {
     readonly prefix: Uint8Array;
-    readonly target: (file: SavedKeyspace) => Promise<TargetKeyspace>;
+    readonly target: () => Promise<TargetKeyspace>;
   },
   use: (keys: TenantKeys) => Promise<T>,
 ): Promise<T> {
@@ -112,7 +112,7 @@ export async function withPrefixKeys<T>(
     tenant: snapshot.tenant,
     hasTenants: snapshot.hasTenants ?? auth.tenants.size > 0,
   };
-  const fit = fitOf(file, await request.target(file));
+  const fit = fitOf(file, await request.target());
   if (fit.kind !== "fits") {
     throw new ConfigurationError(fit.why);
   }

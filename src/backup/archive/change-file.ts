@@ -15,11 +15,10 @@ import { BackupError } from "../backup-error.ts";
  * | after its length | gzip of the changes, in order |
  * | 32 | SHA-256 of all of this |
  *
- * Both formats have the same layout. Release 0.3.0 ignores the `HistoryFacts` at the end of the
- * head and would join all timelines of a folder, so format 2 makes it refuse the files instead.
+ * Both formats have the same layout, and archives contain both. A head that ends without
+ * `HistoryFacts` was written by release 0.3.0.
  *
- * From the data format version 15 on, some revisions of a file may have no changes. Older releases
- * refuse to restore such a file because of the `formatVersion` in its head.
+ * From the data format version 15 on, some revisions of a file may have no changes.
  */
 const MAGIC = "raftcluster changes ";
 const FIRST_LINE = Buffer.from(`${MAGIC}1\n`);
@@ -124,7 +123,8 @@ export interface ChangeFileHead {
   readonly marks: readonly Mark[];
   /**
    * The stored records of the leases attached to the keys that changed in this change file, except
-   * leases that ended before the archiver could read them.
+   * leases that ended before the archiver could read them. Restores read them only from files of
+   * release 0.3.0, which have no `history`. New files have an empty list.
    */
   readonly leases: readonly KeyValue[];
   /**

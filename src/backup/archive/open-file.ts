@@ -105,11 +105,7 @@ export class OpenFile {
     const marks = this.#marks.at(-1) === latest ? this.#marks : [...this.#marks, latest];
     const leaseReadings = this.#leaseReadings;
     const history = { place: placeText(entry), hasDiverged, fingerprint, leaseReadings };
-    // Release 0.3.0 must be able to read this change file, but it does not know the `leaseReadings`
-    // field. The leases are therefore repeated in the `leases` field, where that release looks for
-    // them.
-    const leases = leaseReadings.flatMap(({ rows }) => rows);
-    const head = { clusterId, formatVersion, first, last, marks, leases, history };
+    const head = { clusterId, formatVersion, first, last, marks, leases: [], history };
     return { entry, bytes: encodeChangeFile(head, this.#changes) };
   }
 

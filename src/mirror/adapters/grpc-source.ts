@@ -1,4 +1,4 @@
-import { AUTH, KV, LEASE, MAINTENANCE } from "../../gen/methods.ts";
+import { KV, LEASE, MAINTENANCE } from "../../gen/methods.ts";
 import { TENANT_HEADER } from "../../api/auth/named-tenant.ts";
 import { codeOf, unless } from "../../etcd-client/call-failure.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
@@ -7,6 +7,7 @@ import { leaseOfRow } from "../lease-rows.ts";
 import type { Source, SourceControl } from "../ports.ts";
 import { MirrorProblem } from "../problems.ts";
 import { type CopiedLease, WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
+import { tooOldText } from "../../model/too-old.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import { etcdAlarms } from "./etcd-alarms.ts";
 import { examineEtcd, hasLoggedIn } from "./etcd-port.ts";
@@ -99,13 +100,7 @@ async function examine(store: GrpcStore, version: string): Promise<Server> {
     }
     throw error;
   }
-  const { enabled } = await link.read("root", AUTH.AuthStatus, {});
-  return {
-    ...plain,
-    control: unfenced("it runs a release without mirrors"),
-    hasUsers: plain.space === WHOLE_KEYSPACE,
-    authMode: enabled ? "Require" : "Off",
-  };
+  throw new MirrorProblem("SourceUnsupported", tooOldText("the source"));
 }
 
 /** A server without tenants ignores the header that names one, and would return all its keys. */

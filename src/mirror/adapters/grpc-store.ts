@@ -17,8 +17,8 @@ import type { Member, MemberLink } from "./member-link.ts";
 /** etcd limits a page only by its keys, so their number is adjusted to reach about this size. */
 const PAGE_BYTES = 4 * MIB;
 /**
- * On a thin link, pages shrink until each takes about this long. Members of earlier releases
- * disconnect a client that needs 30 seconds for a response, and a broken call loses its whole page.
+ * On a thin link, pages shrink until each takes about this long. A call that breaks loses its
+ * whole page.
  */
 const PAGE_MS = 10_000;
 /** A source may be slow with pages of any size, and tiny pages would then only be more of them. */

@@ -190,7 +190,7 @@ export class MemberLink {
     const { error: cause, problem } = failure;
     const message =
       cause.code === RPC_CODE.UNIMPLEMENTED
-        ? `the server lacks a method that mirrors need: ${cause.details}; its release is too old, or it runs a custom state machine, which cannot be mirrored`
+        ? `the server lacks a method that mirrors need: ${cause.details}; it runs a release before 0.7.0, or a custom state machine, which cannot be mirrored`
         : describe(failure);
     const isClosed = name === "Source" && problem.kind === "closed";
     return new MirrorProblem(isClosed ? "SourceClosed" : reasonOf(name, cause), message, { cause });

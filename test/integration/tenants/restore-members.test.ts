@@ -2,26 +2,11 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
-import {
-  checkReleasedHistory,
-  NoReleasedBuildError,
-  RELEASES,
-  releasedBuild,
-} from "../../suites/roll/released-build.ts";
 import { eventually } from "../../support/eventually.ts";
-import { fullOnly } from "../../support/full-only.ts";
 import type { RaftCluster } from "../../support/raft-cluster.ts";
 import { startCluster } from "../../support/test-members.ts";
 import { clusterLogin, UserClient, UserManager } from "../../support/user-client.ts";
 import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
-import { note } from "../../support/note.ts";
-
-/** This is release 0.3.0, the first one with tenants. */
-const RELEASE = RELEASES.find(({ commit }) => commit.startsWith("c1209834"))!;
-const hasHistory = await checkReleasedHistory(RELEASE).then(
-  () => true,
-  (error: unknown) => (error instanceof NoReleasedBuildError ? false : Promise.reject(error)),
-);
 
 interface Setting {
   /** A client of the tenant `ann`, connected to the last member. */
@@ -58,11 +43,6 @@ async function saveAndChange(cluster: RaftCluster): Promise<Setting> {
   return { ann, run };
 }
 
-async function expectRestored(ann: UserClient): Promise<void> {
-  expect((await ann.list()).map((line) => line.slice(0, 3))).toEqual(["a=1"]);
-  expect((await ann.leases()).toSorted()).toEqual(["5", "6"]);
-}
-
 it("restores a tenant in three members, and finds its clients at any of them", async () => {
   const cluster = await startCluster({ size: 3 });
   const { ann, run } = await saveAndChange(cluster);
@@ -75,24 +55,8 @@ it("restores a tenant in three members, and finds its clients at any of them", a
     stderr: expect.stringContaining("ann still has clients (open watches: 1)"),
   });
 
-  await expectRestored(ann);
+  expect((await ann.list()).map((line) => line.slice(0, 3))).toEqual(["a=1"]);
+  expect((await ann.leases()).toSorted()).toEqual(["5", "6"]);
   // This fits only if the member that did not get the writes has released the history too.
   await ann.put("b", "3".repeat(600_000));
 });
-
-fullOnly?.it.skipIf(!hasHistory)(
-  "restores a tenant in a member of release 0.3.0 (needs the repository's history)",
-  async () => {
-    const folder = await releasedBuild(RELEASE, note);
-    const programs = new Map([[1, join(folder, "dist/cli/raft-node.js")]]);
-    const cluster = await startCluster({ programs });
-    const { ann, run } = await saveAndChange(cluster);
-
-    expect(await run("restore")).toMatchObject({
-      code: 0,
-      stderr: expect.stringContaining("runs an older release"),
-    });
-
-    await expectRestored(ann);
-  },
-);

@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from "vitest";
+import { REFUSAL_TRAILER } from "../../../src/api/status.ts";
 import type { RaftClientError } from "../../../src/client/client-error.ts";
 import { connect, type ConnectOptions } from "../../../src/client/connect.ts";
 import type { RaftClient } from "../../../src/client/types.ts";
@@ -83,15 +84,17 @@ describe("propose", () => {
     expect(warnings).toEqual([]);
   });
 
-  it("works at members of a release that cannot name the others", async () => {
-    const client = await openAt({
+  it("is not sent to a server that cannot name the members", async () => {
+    const address = await serveMember({
       members: () => {
         throw new RpcError(RPC_CODE.UNIMPLEMENTED, "The server does not implement the method");
       },
     });
 
-    expect((await client.propose("x")).toString()).toBe("x");
-    expect(client.endpoints).toHaveLength(1);
+    await expect(open([address], { timeoutMs: 1000 }).propose("x")).rejects.toMatchObject({
+      code: "DEADLINE_EXCEEDED",
+      outcome: "notDone",
+    });
   });
 
   it("is repeated at another member after a refusal that says that nothing was done", async () => {
@@ -182,7 +185,9 @@ describe("propose", () => {
 
 describe("a session", () => {
   const ended = (clientId: number): RpcError =>
-    new RpcError(RPC_CODE.FAILED_PRECONDITION, `session ${clientId} is not known: it ended`);
+    new RpcError(RPC_CODE.FAILED_PRECONDITION, `session ${clientId} is not known: it ended`, {
+      trailers: { [REFUSAL_TRAILER]: "session-ended" },
+    });
 
   it("repeats a command with an unknown outcome under the same number", async () => {
     const requests: raft.v1.ProposeRequest[] = [];

@@ -8,7 +8,7 @@ import type { SessionRequest } from "../../../src/state-machine/sessions/session
 import { SessionDraft, SessionTable } from "../../../src/state-machine/sessions/session-table.ts";
 import { StorageError } from "../../../src/storage/types.ts";
 
-type Judged = Parameters<typeof judge>[0];
+type Judged = Parameters<typeof judge>[0] & { readonly details: string };
 
 /** What a client receives when a member fails with this error. */
 function received(error: unknown): Judged {
@@ -32,11 +32,6 @@ const KINDS: readonly RequestKind[] = ["query", "command", "sessionCommand"];
 
 function raftError(detail: RaftErrorDetail): RaftError {
   return new RaftError("x", detail);
-}
-
-/** As releases before the trailer `raft-refusal` send it. */
-function withoutTrailers(error: Judged): Judged {
-  return { ...error, metadata: new Metadata() };
 }
 
 const RESULT_NOT_KEPT = received(
@@ -147,28 +142,22 @@ describe("after a failed attempt, a client", () => {
 
   const ended = refusedBySession([{ clientId: 7, sequence: 1, acknowledged: 0 }]);
 
-  it.each([ended, withoutTrailers(ended)])(
-    "opens another session for a command only if no attempt can have had an effect: %j",
-    (error) => {
-      expect(judge(error, { kind: "sessionCommand", before: NO_PROGRESS })).toEqual({
-        kind: "sessionEnded",
-      });
-      expect(judge(error, { kind: "sessionCommand", before: UNCERTAIN })).toEqual({
-        kind: "fail",
-        outcome: "unknown",
-      });
-    },
-  );
+  it("opens another session for a command only if no attempt can have had an effect", () => {
+    expect(judge(ended, { kind: "sessionCommand", before: NO_PROGRESS })).toEqual({
+      kind: "sessionEnded",
+    });
+    expect(judge(ended, { kind: "sessionCommand", before: UNCERTAIN })).toEqual({
+      kind: "fail",
+      outcome: "unknown",
+    });
+  });
 
-  it.each([RESULT_NOT_KEPT, withoutTrailers(RESULT_NOT_KEPT)])(
-    "knows that a command without a result took effect: %j",
-    (error) => {
-      expect(judge(error, { kind: "sessionCommand", before: UNCERTAIN })).toEqual({
-        kind: "fail",
-        outcome: "done",
-      });
-    },
-  );
+  it("knows that a command without a result took effect", () => {
+    expect(judge(RESULT_NOT_KEPT, { kind: "sessionCommand", before: UNCERTAIN })).toEqual({
+      kind: "fail",
+      outcome: "done",
+    });
+  });
 
   it("does not take a state machine's refusal for one of the session", () => {
     const { details: message } = ended;

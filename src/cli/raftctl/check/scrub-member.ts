@@ -101,10 +101,9 @@ class MemberScrub {
     if (status.state !== "Assigned" || status.storeId !== this.#first.storeId) {
       return { kind: "unchecked", why: "it lost its volume or was replaced during the check" };
     }
-    const { integrity, version } = status;
+    const { integrity } = status;
     if (integrity === undefined) {
-      const release = version === "" ? "an older release" : `release ${version}`;
-      return { kind: "unchecked", why: `it runs ${release}, which cannot check its data` };
+      return { kind: "unchecked", why: "its release is too old to check its data" };
     }
     const { damage, lastScrub, runningScrub } = integrity;
     if (damage?.kind === "Permanent") {

@@ -10,6 +10,7 @@ import {
 import { KeyRestoreError, type RestoreFailure } from "../../../key-restore/restore-error.ts";
 import { CLOSED_REASONS_TRAILER, fromReasonsTrailer } from "../../../model/closure-texts.ts";
 import { closedText } from "../../../model/keyspaces.ts";
+import { tooOldText } from "../../../model/too-old.ts";
 import { assertNever } from "../../../utils/assert.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -100,7 +101,7 @@ function callText(call: FailedCall, advice: CredentialAdvice): string {
   switch (problem.kind) {
     case "customMachine":
       if (BACKUP_METHODS.includes(method)) {
-        return `${endpoint} runs a custom state machine on a release that cannot back it up: upgrade the members first`;
+        return tooOldText(endpoint);
       }
       return `${endpoint} runs a custom state machine instead of the key-value store: write to it with propose, and read with query`;
     case "closed":

@@ -71,7 +71,7 @@ async function kindOf(
   const { commands, queries } = await client.listCalls({ signal }).catch((error: unknown) => {
     throw error instanceof RaftClientError && error.code === "UNIMPLEMENTED"
       ? new CliError(
-          `the state machine is not from defineStateMachine, or runs on a release before 0.6.0: use ${hintLine(context, "propose")} or ${hintLine(context, "query")}`,
+          `the state machine is not from defineStateMachine, or the members run a release before 0.7.0: use ${hintLine(context, "propose")} or ${hintLine(context, "query")}`,
           EXIT_CODE.failure,
           { cause: error },
         )

@@ -51,7 +51,7 @@ async function supported<Response>(call: Promise<Response>): Promise<Response> {
   const response = await unless([RPC_CODE.UNIMPLEMENTED], call);
   if (response === null) {
     throw new CliError(
-      "the server has no holds: it is an etcd, or runs an older release or a custom state machine",
+      "the server has no holds: it is an etcd, or runs a custom state machine or a release before 0.7.0",
       EXIT_CODE.failure,
     );
   }

@@ -1,7 +1,7 @@
 import type { PinnedConnection } from "../../../etcd-client/pinned-connection.ts";
 import { withHistoryKeys } from "../../../key-restore/history-keys.ts";
 import type { RestoreRun } from "../../../key-restore/restore-run.ts";
-import type { SavedKeyspace, TargetKeyspace } from "../../../snapshot-files/file-fit.ts";
+import type { TargetKeyspace } from "../../../snapshot-files/file-fit.ts";
 import { type TenantKeys, withPrefixKeys } from "../../../snapshot-files/tenant-keys.ts";
 import { escapeControls } from "../../../utils/printable.ts";
 import { integerOption } from "../shell/command-line.ts";
@@ -36,7 +36,7 @@ export async function withPrefixSource<T>(
     const snapshot = await readState(context, path);
     const { revision } = snapshot;
     const origin = `the backup of ${escapeControls(snapshot.origin)}`;
-    const target = (file: SavedKeyspace): Promise<TargetKeyspace> => callersKeyspace(context, file);
+    const target = (): Promise<TargetKeyspace> => callersKeyspace(context);
     return await withPrefixKeys({ snapshot, parent, signal, prefix, target }, (saved) =>
       use({ saved, revision, origin }),
     );

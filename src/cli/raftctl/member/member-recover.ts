@@ -56,7 +56,7 @@ export async function memberRecover(context: CommandContext): Promise<ExitCode> 
   return EXIT_CODE.ok;
 }
 
-function outlookOf({ keys, formatVersion }: SurvivingVolume): RevisionOutlook {
+function outlookOf({ keys }: SurvivingVolume): RevisionOutlook {
   if (keys === "none") {
     return { kind: "none" };
   }
@@ -65,5 +65,5 @@ function outlookOf({ keys, formatVersion }: SurvivingVolume): RevisionOutlook {
       "the volume has the format of release 0.2.0 or older, or holds a custom state machine, which has no revisions";
     return { kind: "kept", because };
   }
-  return keys === "open" ? { kind: "raised", formatVersion } : { kind: "closed" };
+  return { kind: keys === "open" ? "raised" : "closed" };
 }

@@ -125,21 +125,16 @@ async function warnOfNewerBackup(
   }
 }
 
-function outlookOf({ podName, node }: Survivor): RevisionOutlook {
+function outlookOf({ node }: Survivor): RevisionOutlook {
   if (node.revision === 0) {
     return { kind: "none" };
   }
-  if (node.closedAs !== undefined) {
-    return { kind: "closed" };
-  }
-  return node.canRaiseRevision === true
-    ? { kind: "raised", formatVersion: node.formatVersion ?? 0 }
-    : { kind: "kept", because: `${podName} runs an older release (${node.version})` };
+  return { kind: node.closedAs === undefined ? "raised" : "closed" };
 }
 
 /**
- * Returns whether the new cluster has really raised the revision, and warns if not. Nothing shows
- * beforehand that the operator is too old to ask for it.
+ * Returns whether the new cluster has really raised the revision, and warns if not. A survivor's
+ * status does not show an entry of a mirror that is in its log but not applied yet.
  */
 async function confirmRaise(
   { terminal, signal }: CommandContext,
@@ -160,7 +155,7 @@ async function confirmRaise(
     terminal.note(
       keptWarning(
         after.closedAs === undefined
-          ? "the operator runs an older release, or a mirror was just closing the cluster"
+          ? "a mirror was just closing the cluster"
           : "a mirror has closed the cluster",
       ),
     );

@@ -1,12 +1,11 @@
 /** What the two recovery commands say about revisions and backups. */
-import { FORMAT_VERSION_KEYSPACES } from "../../../model/format-versions.ts";
 import { folderOfBackup } from "../backups/backup-folders.ts";
 import type { RaftBackup } from "../../../operator/backup/raft-backup.ts";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 
 /** What a recovery does to the revision. A custom state machine has `none`. */
 export type RevisionOutlook =
-  | { readonly kind: "raised"; readonly formatVersion: number }
+  | { readonly kind: "raised" }
   | { readonly kind: "kept"; readonly because: string }
   | { readonly kind: "closed" }
   | { readonly kind: "none" };
@@ -25,9 +24,6 @@ export function revisionNotes(outlook: RevisionOutlook): readonly string[] {
     case "raised":
       return [
         "the revision will be raised and the history compacted, so that clients read everything again",
-        ...(outlook.formatVersion < FORMAT_VERSION_KEYSPACES
-          ? ["afterwards the members need release 0.4.0 or later; --keep-revision avoids that"]
-          : []),
       ];
     case "kept":
       return [keptWarning(outlook.because)];

@@ -47,7 +47,10 @@ function isForked({ facts }: FoundMirror): boolean {
   return noteOf(facts)?.fork !== undefined;
 }
 
-/** Mirrors of older releases lack `lastRead`, but the other fields also change only by reads. */
+/**
+ * Returns the fields of the note that change only by reads. Notes of earlier releases lack
+ * `lastRead`, and a source that is wrongly taken for gone would lose writes, so all of them count.
+ */
 function readsOf({ facts }: FoundMirror): string {
   const { lastRead, caughtUpAtMs, position, detail, run } = noteOf(facts) ?? {};
   return JSON.stringify([lastRead, caughtUpAtMs, position, detail, run]);

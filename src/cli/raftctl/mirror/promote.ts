@@ -48,7 +48,7 @@ import { WALL_CLOCK, withKeyspace } from "./target-side.ts";
 
 /** Writes are paused until the user switches the clients, so the outcome is polled often. */
 const POLL_MS = 25;
-/** A mirror of an older release cannot be paused, so its entries may keep overtaking a failover. */
+/** A failover gives up after this many attempts that the mirror's entries have overtaken. */
 const OPEN_TRIES_MAX = 60;
 
 const EXCLUSIVE = [

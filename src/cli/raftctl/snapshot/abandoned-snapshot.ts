@@ -1,8 +1,6 @@
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { saveFromAnyMember } from "../../../backup/adapters/member-snapshot.ts";
-import { EtcdError } from "../../../etcd-client/etcd-error.ts";
-import { failedCall } from "../../../etcd-client/call-failure.ts";
 import { isAbandoned } from "../../../operator/facts/abandoned-clusters.ts";
 import { localVolumes } from "../../../operator/local-host/local-host.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
@@ -177,18 +175,10 @@ function running(context: CommandContext, answers: readonly NodeAnswer[]): reado
 
 async function fromAdminPort<T>(
   context: CommandContext,
-  { name, address, token, security = null }: AdminEndpoint,
+  { address, token, security = null }: AdminEndpoint,
   save: Save<T>,
 ): Promise<T> {
   const timeoutMs = timeoutSeconds(context.command) * 1000;
   const options = { endpoints: [address], token, security, timeoutMs, signal: context.signal };
-  try {
-    return await saveFromAnyMember({ options, serializable: true, ...notesOf(context) }, save);
-  } catch (error) {
-    if (error instanceof EtcdError && failedCall(error)?.problem.kind === "customMachine") {
-      const message = `${name} runs a release before 0.6.0, which cannot save an abandoned volume: upgrade the cluster first`;
-      throw new CliError(message, EXIT_CODE.failure, { cause: error });
-    }
-    throw error;
-  }
+  return await saveFromAnyMember({ options, serializable: true, ...notesOf(context) }, save);
 }

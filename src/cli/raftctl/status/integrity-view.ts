@@ -90,7 +90,7 @@ export function comparisonView(comparison: NodeComparison): ComparisonView {
 
 /**
  * Derives from a member's metrics what it knows about corruption of its data. Returns null if the
- * member runs a release that does not check its data.
+ * metrics are missing.
  */
 export function integrityOfGauges(gauges: ReadonlyMap<string, number>): IntegrityView | null {
   const values = gauges.get("raft_storage_damaged_values");

@@ -101,13 +101,6 @@ function reportOf(
 }
 
 function shortageOf(gauges: Gauges): string | null {
-  const free = gauges.get("raft_storage_free_bytes") ?? Number.POSITIVE_INFINITY;
-  const quota = gauges.get("raft_storage_quota_bytes") ?? Number.POSITIVE_INFINITY;
-  const isFull =
-    free < (gauges.get("raft_storage_margin_bytes") ?? 0) ||
-    (gauges.get("rocksdb_disk_bytes") ?? 0) >= quota;
-  // Nodes of the first releases have no metric for the NOSPACE alarm, so it is derived from their
-  // free space and quota.
-  const isShort = gauges.has(NOSPACE_ALARM) ? gauges.get(NOSPACE_ALARM) === 1 : isFull;
+  const isShort = gauges.get(NOSPACE_ALARM) === 1;
   return isShort ? "its volume is nearly full, so writes are refused" : null;
 }

@@ -5,8 +5,8 @@ import { type ComparisonView, countOf, type IntegrityView } from "./integrity-vi
 
 /**
  * Returns the lines that `raftctl status` prints below its table, about each member's last scrub (a
- * full check of its stored data) and the last comparison of state hashes. There are none for a
- * cluster of a release that does not check its data.
+ * full check of its stored data) and the last comparison of state hashes. There are none if no
+ * member has reported its checks.
  */
 export function lastCheckLines(view: ClusterView, nowMs: number): readonly string[] {
   if (view.members.every(({ integrity }) => integrity === undefined)) {
@@ -28,9 +28,9 @@ export function percentOf({
   return `${Math.floor((100 * bytesRead) / Math.max(1, bytesExpected))}%`;
 }
 
-function scrubText({ integrity, commit }: MemberView, nowMs: number): string {
+function scrubText({ integrity }: MemberView, nowMs: number): string {
   if (integrity === undefined) {
-    return commit === null ? "unknown" : "never (older release)";
+    return "unknown";
   }
   const { lastScrub, runningScrub, repairedValues } = integrity;
   const remarks = [

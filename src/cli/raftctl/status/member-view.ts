@@ -37,8 +37,8 @@ export interface MemberView {
   /** How full the member's volume is, or null if that is unknown. */
   readonly volume: VolumeUse | null;
   /**
-   * The results of the member's checks for data corruption. Absent if the member did not answer, or
-   * runs a release that does not check its data.
+   * The results of the member's checks for data corruption. It is absent if the member has not
+   * reported them.
    */
   readonly integrity?: IntegrityView;
   /** What the member reports about its custom state machine. Absent if it reports none. */

@@ -181,7 +181,7 @@ class RestoreDialogue {
     return EXIT_CODE.ok;
   }
 
-  #warn({ watches, own }: TenantCapacity): void {
+  #warn({ watches }: TenantCapacity): void {
     const { terminal } = this.#context;
     const { name } = this.#tenant;
     const other = this.#otherTenant();
@@ -212,11 +212,6 @@ class RestoreDialogue {
         gate === null ? "see a mix of old and restored keys" : "be refused during the restore";
       terminal.note(
         `warning: ${name} still has clients (open watches: ${watches}). Stop them first, or they will ${effect} and may overwrite the restored keys`,
-      );
-    }
-    if (own.isOlderRelease) {
-      terminal.note(
-        `warning: ${own.endpoint} runs an older release, so the limit and the clients of ${name} are not checked, and the replaced keys count against its limit until the next compaction`,
       );
     }
   }

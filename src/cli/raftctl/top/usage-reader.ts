@@ -142,6 +142,6 @@ async function problemOf(error: unknown, endpoint: AdminEndpoint): Promise<strin
     throw new CliError(`--tenant: ${cause.details}`, EXIT_CODE.failure, { cause: error });
   }
   return isCallError(cause) && cause.code === RPC_CODE.UNIMPLEMENTED
-    ? "usage is reported only for the key-value store, and from release 0.4.0 on"
+    ? "usage is reported only for the key-value store, and the members must run release 0.7.0 or later"
     : await explainFailure(error, endpoint);
 }

@@ -189,11 +189,7 @@ describe("check", () => {
 describe("check is incomplete, although the comparison found all hashes equal, if a member", () => {
   it.each<[string, (member: ScriptedMember) => unknown, string]>([
     ["is down", (member) => (member.isAway = true), "gone"],
-    [
-      "runs an older release",
-      (member) => (member.status = { integrity: null, version: "0.3.0" }),
-      "it runs release 0.3.0, which cannot check its data",
-    ],
+    ["is too old", (member) => (member.status = { integrity: null }), "its release is too old"],
     [
       "gets another volume during its scrub",
       (member) =>

@@ -5,6 +5,7 @@ import { run } from "../../../../../src/cli/raftctl/main.ts";
 import type { Screen } from "../../../../../src/cli/raftctl/shell/terminal.ts";
 import { ADMIN, CHECKS } from "../../../../../src/gen/methods.ts";
 import { raft } from "../../../../../src/gen/proto.js";
+import { FORMAT_VERSIONS } from "../../../../../src/model/format-versions.ts";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { listen } from "../../../../support/fake-kv-server.ts";
 import { createTestFolder } from "../../../../support/test-folder.ts";
@@ -119,6 +120,7 @@ export class ScriptedMember {
       })),
       highestNodeId: this.#count,
       ready: true,
+      formatVersionMax: FORMAT_VERSIONS.max,
       integrity: this.integrity,
       ...this.status,
     };

@@ -20,26 +20,25 @@ const LOST = {
 };
 
 describe("status", () => {
-  it("shows each member's last scrub, also beside a member of an older release", async () => {
+  it("shows each member's last scrub", async () => {
     const members = await threeMembers();
     members[0].finishScrub("", { finishedAtSeconds: Math.floor(Date.now() / 1000) - 3 * 3600 });
     members[0].integrity.lastComparison = comparisonOf([1, 1, null]);
     members[1].integrity = { runningScrub: { bytesRead: 2, bytesExpected: 5 }, repairedValues: 1 };
-    members[2].status = { integrity: null };
 
     const { code, out } = await runOn(members, ["status"]);
     const json: unknown = JSON.parse((await runOn(members, ["status", "--json"])).out);
 
     expect(code).toBe(0);
     expect(out.split("\n").slice(-2)).toEqual([
-      "last scrub: m0 3 h ago, m1 none yet (running now, 40%; 1 value repaired so far), m2 never (older release)",
+      "last scrub: m0 3 h ago, m1 none yet (running now, 40%; 1 value repaired so far), m2 none yet",
       expect.stringMatching(/^last comparison: .*, but not every member took part$/),
     ]);
     expect(json).toMatchObject({
       members: [
         { integrity: { damage: null, lastScrub: { passed: true } } },
         { integrity: { repairedValues: 1, lastScrub: null } },
-        { integrity: null },
+        { integrity: { repairedValues: 0, lastScrub: null } },
       ],
     });
   });

@@ -6,6 +6,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { run } from "../../../../../src/cli/raftctl/main.ts";
 import { ADMIN } from "../../../../../src/gen/methods.ts";
 import { raft } from "../../../../../src/gen/proto.js";
+import { FORMAT_VERSIONS } from "../../../../../src/model/format-versions.ts";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { FakeApiServer } from "../../../../support/fake-api-server.ts";
 import { forbidPorts, forwardPorts } from "../../../../support/fake-port-forward.ts";
@@ -103,6 +104,7 @@ async function survivor(
     lastIndex: end.index,
     lastTerm: end.term,
     revision: end.index - 2,
+    formatVersionMax: FORMAT_VERSIONS.max,
     ...rest,
   };
   server.addService(definitionOf(ADMIN.Status), {
@@ -224,16 +226,13 @@ it("kubectl raft recover compares the survivors, asks the operator, and waits", 
   expect(ran.notes).toContainEqual(
     expect.stringContaining("demo-1 has newer entries than demo-0, which would be lost"),
   );
-  expect(ran.notes).toContainEqual(
-    expect.stringContaining("The revision is not raised, because demo-0 runs an older release"),
-  );
   expect([ran.code, ran.out.at(-1)]).toEqual([0, "demo is available again, as cluster new"]);
   expect(operator).toHaveBeenCalledOnce();
 });
 
-it("kubectl raft recover warns if an older operator has not raised the revision", async () => {
+it("kubectl raft recover warns if the new cluster has not raised the revision", async () => {
   const server = await startServer({
-    "demo-0:2382": await survivor(0, { index: 20, term: 3 }, { canRaiseRevision: true }),
+    "demo-0:2382": await survivor(0, { index: 20, term: 3 }),
   });
   const stop = setInterval(() => {
     if (JSON.stringify(server.get("raftclusters", "demo")).includes("demo-0/store-0")) {
@@ -247,7 +246,7 @@ it("kubectl raft recover warns if an older operator has not raised the revision"
 
   const { out, notes } = await kubectlRaft("recover", "--from=demo-0", "--yes", "--json");
 
-  expect(notes.at(-1)).toContain("not raised, because the operator runs an older release");
+  expect(notes.at(-1)).toContain("not raised, because a mirror was just closing");
   expect(JSON.parse(out[0] ?? "")).toMatchObject({ recovered: true, revisionRaised: false });
 });
 

@@ -105,7 +105,7 @@ function metrics(values: Readonly<Record<string, number>>): string {
     .join("");
 }
 
-it("calls a volume full as long as its member does, or by its free space if that reports no alarm", async () => {
+it("calls a volume full as long as its member does", async () => {
   const { server, open } = await start();
   const space = { raft_storage_free_bytes: 110, raft_storage_margin_bytes: 100 };
   const full = { ...space, raft_storage_free_bytes: 90 };
@@ -113,7 +113,7 @@ it("calls a volume full as long as its member does, or by its free space if that
   const gauges = new Map([
     ["demo-0:2381", { ...space, ...alarm(1) }],
     ["demo-1:2381", { ...full, ...alarm(0) }],
-    ["demo-2:2381", full],
+    ["demo-2:2381", { ...full, ...alarm(1) }],
   ]);
   server.proxy = (pod) => ({ status: 200, body: metrics(gauges.get(pod) ?? {}) });
 
