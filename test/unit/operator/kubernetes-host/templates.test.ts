@@ -1,7 +1,7 @@
 import { restoreSnapshot } from "../../../../src/operator/backup/restore-snapshot.ts";
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import type { RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
+import type { RaftClusterSpec, RaftClusterStatus } from "../../../../src/operator/crd/api-types.ts";
 import type { HostObservation } from "../../../../src/operator/facts/host.ts";
 import { KubernetesHost } from "../../../../src/operator/kubernetes-host/kubernetes-host.ts";
 import type { StatefulSetManifest } from "../../../../src/operator/kubernetes-host/manifests/stateful-set.ts";
@@ -21,6 +21,8 @@ type Stored = Record<
   Name,
   {
     readonly spec: RaftClusterSpec;
+    /** The parts of the status that the StatefulSet was built from. */
+    readonly status?: RaftClusterStatus;
     readonly statefulSet: FakeInput & Pick<StatefulSetManifest, "spec">;
   }
 >;
@@ -35,6 +37,7 @@ const RELEASED = {
   "69a77b2": readStored("released-stateful-sets-69a77b2.json"),
   // Release 0.3.0 wrote exactly the same StatefulSets for these specs.
   c120983: readStored("released-stateful-sets-69a77b2.json"),
+  "0.7.0": readStored("released-stateful-sets-60bebce.json"),
 };
 
 function readStored(file: string): Stored {
@@ -74,11 +77,11 @@ class ReleasedCluster implements AsyncDisposable {
     release: keyof typeof RELEASED = "first",
   ): Promise<ReleasedCluster> {
     const api = await startApi();
-    const { spec, statefulSet } = RELEASED[release][name];
+    const { spec, status, statefulSet } = RELEASED[release][name];
     api.server.create("raftclusters", {
       metadata: { name: "demo", namespace: "default" },
       spec: { ...spec },
-      status: { image: spec.image ?? "node:1", observedGeneration: 1 },
+      status: { ...status, image: spec.image ?? "node:1", observedGeneration: 1 },
     });
     api.server.create("statefulsets", structuredClone(statefulSet));
     const { metadata } = statefulSet.spec.template;
@@ -143,6 +146,19 @@ describe.each(["df0e41b", "69a77b2", "c120983"] as const)("a cluster that %s mad
     const stored = released.api.server.get("statefulsets", "demo")?.["spec"];
     expect(valueAt(stored, "template", "spec", "nodeSelector")).toEqual(nodeSelector);
     expect(valueAt(stored, "template", "spec", "affinity")).toEqual(affinity);
+  });
+});
+
+describe("a cluster that release 0.7.0 made", () => {
+  it.each(names)("keeps its pods and its whole pod template: %s", async (name) => {
+    await using released = await ReleasedCluster.start(name, "0.7.0");
+
+    await released.ensure();
+
+    const { pods } = await released.observe();
+    expect(pods.map(({ upToDate }) => upToDate)).toEqual([true, true, true]);
+    const stored = released.api.server.get("statefulsets", "demo")?.["spec"];
+    expect(valueAt(stored, "template")).toEqual(RELEASED["0.7.0"][name].statefulSet.spec.template);
   });
 });
 
