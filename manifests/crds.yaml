@@ -132,7 +132,7 @@ spec:
                     - rule: self.matches('^[^\\s]+$')
                       message: "spec.image must be an image reference without white space; leave it out for the operator's default"
                 maxFormatVersion:
-                  description: The highest disk format that the cluster may begin to use, so that it can still be downgraded. A request that needs a newer one is refused, but a recovery, a restore or a change that keeps clients out goes ahead. The condition FormatLimited reports that. A change restarts nothing.
+                  description: The highest disk format that the cluster may begin to use, so that it can still be downgraded. A request that needs a newer one is refused. A value below 19 counts as 19, because every format up to that one is always usable. The condition FormatLimited reports whether the cluster is within the limit. A change restarts nothing.
                   type: integer
                   format: int32
                   minimum: 1
@@ -2146,7 +2146,7 @@ spec:
                       required: [state]
                       properties:
                         state:
-                          description: It is `NotRead` while no old member responds, and `NotSupported` with an image before 0.6.0. The backup's users and fences then apply.
+                          description: It is `NotRead` while no old member responds. The backup's users and fences then apply. Only earlier operators have written `NotSupported`, which has the same effect.
                           type: string
                           enum: [Carried, NotRead, NotSupported]
                         podName:

@@ -116,14 +116,21 @@ const VolumesFull: ReasonText = [
   "[Free some space, or expand the volumes](../operating/full-volumes.md#free-some-space).",
 ];
 const AuthNotEnforced: ReasonText = [
-  "A cluster with a custom state machine serves every client although `spec.auth.mode` is `Require`. Either its image is too old to authenticate, or it was open before an upgrade and waits for your confirmation. The message names the addresses of recent anonymous clients.",
+  "A cluster with a custom state machine serves every client although `spec.auth.mode` is `Require`. It was open before an upgrade and waits for your confirmation. The message names the addresses of recent anonymous clients.",
   "[Give the clients credentials, and confirm the switch](../operating/security.md#a-cluster-that-was-open-in-spite-of-require).",
 ];
 const ClaimDeleted: ReasonText = [
   "A member's PersistentVolumeClaim is being deleted, and loses its data with its pod. Rolling updates, suspending and scaling in wait if no majority of the voters would keep its data.",
   "[Save a snapshot, and have the member replaced](../operating/something-is-lost.md#rescue-a-deleted-claim).",
 ];
+const UPGRADE_OLD_MEMBERS =
+  "[Upgrade through 0.7.0, or by suspending the cluster](../operating/upgrading.md#clusters-older-than-070).";
+const MembersTooOld: ReasonText = [
+  "A member runs [a release before 0.7.0](#memberstooold). That alone makes the cluster `Degraded`. It is also `Stalled` and not `Ready` if a change of its members is due, if an upgrade has skipped 0.7.0, or if it has yet to be created.",
+  UPGRADE_OLD_MEMBERS,
+];
 const DEGRADED_AND_STALLED = {
+  MembersTooOld,
   ClaimDeleted,
   IdentityMismatch,
   VolumeLost,
@@ -173,6 +180,7 @@ export const CLUSTER_CONDITIONS: {
         MemberRestarting,
         MovingMember: "wait",
         ClaimDeleted,
+        MembersTooOld,
         ScaleBlocked: [
           "A change of the members cannot continue.",
           "Look up the reason of [`ScaleBlocked`](#scaleblocked).",
@@ -239,7 +247,7 @@ export const CLUSTER_CONDITIONS: {
     },
   },
   Degraded: {
-    whenTrue: "A member is unhealthy, or an action of the operator fails.",
+    whenTrue: "A member is unhealthy or too old, or an action of the operator fails.",
     notes: "If there are several problems, the reason names the most serious one.",
     refersTo: ["Stalled"],
     reasons: {
@@ -273,6 +281,7 @@ export const CLUSTER_CONDITIONS: {
           "[Bring back the members](../operating/troubleshooting.md#a-member-is-down-or-behind) that the message names.",
         ],
         ClaimDeleted,
+        MembersTooOld,
         RefusedByLeader: [
           "The leader has refused the change at least twice in a row.",
           "Read the leader's reason in the message. The operator keeps retrying.",
@@ -543,8 +552,8 @@ export const CLUSTER_CONDITIONS: {
       True: { AllRulesApplied: ["All such rules have since been applied or removed."] },
       False: {
         TenantRuleRefused: [
-          "The cluster has refused the caps or suspensions in the message, usually because a member runs an older release. The operator keeps trying, and applies all other rules.",
-          "Upgrade the members. An older leader also accepts a cap once the tenant's `RaftUser` is ready.",
+          "The cluster has refused the caps or suspensions in the message, for example because its members are [too old](#memberstooold). The operator keeps trying, and applies all other rules.",
+          "Remove the cause that the message quotes.",
         ],
         UnknownTenant: [
           "The entries in the message name neither a tenant nor retained data. They take effect if such a tenant is created.",
@@ -629,17 +638,31 @@ export const CLUSTER_CONDITIONS: {
   },
   FormatLimited: {
     whenTrue: "The cluster stays within the disk format of `spec.maxFormatVersion`.",
-    notes: "A cluster has this condition only if that field is set.",
+    notes: "A cluster has this condition only if that field is set. A value below 19 counts as 19.",
     reasons: {
       True: { WithinFormatLimit: "nothing" },
       False: {
         FormatLimitPassed: [
-          "The cluster uses a newer format, because it did so before you set the field, or because a recovery, a restore, a fence, a suspension or `spec.auth.mode: Require` needed it.",
+          "The cluster already used a newer format when you set the field.",
           "Raise or remove the field. To go back to an older release, [restore a backup](../operating/upgrading.md#downgrade-by-restoring-a-backup).",
         ],
         FormatLimitNotEnforced: [
-          "A member runs a release before 0.6.0, and that release supports a newer format than the limit.",
-          "Upgrade the cluster, or set the limit to the newest format of that release.",
+          "A member that supports a newer format has not received the limit.",
+          "Set `spec.paused` to false, because a paused operator sends no settings.",
+        ],
+      },
+    },
+  },
+  MembersTooOld: {
+    whenTrue: "A member runs a release before 0.7.0, or did so when it last responded.",
+    notes:
+      "A cluster has this condition only while it is True. The operator then does not scale the cluster or replace its members, and refuses a rotation of credentials, a recovery and a restore in place. It still renews certificates, makes backups, manages users, expands volumes, and follows a suspension and a change of `spec.image`.",
+    reasons: {
+      True: {
+        UpgradeNeeded: ["The members keep running with their old release.", UPGRADE_OLD_MEMBERS],
+        ReleaseSkipped: [
+          "A pod runs a release after 0.7.0, so it and the old members refuse each other. The rolling update stops while the old members are a quorum. They keep serving, and no data is lost.",
+          "Set `spec.image` to 0.7.0 or back to the old image, or [suspend and resume the cluster](../operating/upgrading.md#clusters-older-than-070).",
         ],
       },
     },
@@ -674,7 +697,7 @@ export const CLUSTER_CONDITIONS: {
           "Start another rotation if you need to revoke them.",
         ],
         Failed: [
-          "The rotation cannot continue, for example because a member runs an older release. The old credentials may still work.",
+          "The rotation cannot continue, for example because the members are [too old](#memberstooold). The old credentials may still work.",
           "Remove the cause that the message names, and start another rotation.",
         ],
         EarlierRotationUnfinished: [

@@ -62,7 +62,7 @@ export const USER_REASONS: ReasonTexts<UserVerdict["reason"]> = {
     "Choose another name in `spec.secret.name`. Do not delete the Secret, because it may hold a cluster's CA or admin token.",
   ],
   NotSupported: [
-    "The cluster's image is too old for `RaftUser`, or runs a custom state machine without users.",
+    "The cluster has [members that are too old](#memberstooold) for `RaftUser`, or runs a custom state machine without users.",
     "Set `spec.image` of the cluster to the operator's image, unless you need the custom state machine.",
   ],
   Refused: [

@@ -70,7 +70,7 @@ export interface SpecFields {
   readonly replicas: number;
   /** The image of the members. If unset, status.image is used, or the operator's default for a new cluster. */
   readonly image?: string;
-  /** The highest disk format that the cluster may begin to use, so that it can still be downgraded. A request that needs a newer one is refused, but a recovery, a restore or a change that keeps clients out goes ahead. The condition FormatLimited reports that. A change restarts nothing. */
+  /** The highest disk format that the cluster may begin to use, so that it can still be downgraded. A request that needs a newer one is refused. A value below 19 counts as 19, because every format up to that one is always usable. The condition FormatLimited reports whether the cluster is within the limit. A change restarts nothing. */
   readonly maxFormatVersion?: number;
   /** When the image is pulled, as for any container. */
   readonly imagePullPolicy: "Always" | "IfNotPresent" | "Never";

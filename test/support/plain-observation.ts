@@ -57,3 +57,18 @@ export const PLAIN_VOLUME: Omit<VolumeObservation, "ordinal" | "name" | "uid"> =
   growsWithNextPod: false,
   problem: null,
 };
+
+/** What every node of the present release reports about that release. */
+export const PLAIN_NODE = { version: "0.8.0", formatVersionMax: 19 } as const;
+
+/** The fields of a member's status that most tests do not care about. */
+export const PLAIN_MEMBER = {
+  version: "0.8.0",
+  formatVersionMax: 19,
+  formatAllowed: 19,
+  spaceShortage: "",
+  restartReason: "",
+  lastIndex: 0,
+  lastTerm: 0,
+  revision: 0,
+} as const;

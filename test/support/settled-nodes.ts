@@ -5,6 +5,7 @@ import {
   type NodeStatus,
 } from "../../src/operator/admin/admin-client.ts";
 import { peerAddress, podName } from "../../src/operator/crd/names.ts";
+import { PLAIN_MEMBER } from "./plain-observation.ts";
 
 const ADDRESS = /^(?<pod>[^.]+)-(?<ordinal>\d+)\.[^.]+\.(?<namespace>[^.]+)\.svc:\d+$/;
 const REFUSED = { code: "REFUSED", address: "", grpcCode: 9 } as const;
@@ -53,6 +54,7 @@ function settledStatus(
   { ordinal, size }: { readonly ordinal: number; readonly size: number },
 ): NodeStatus {
   return {
+    ...PLAIN_MEMBER,
     state: "Assigned",
     stopping: false,
     storeId: `store-${ordinal}`,
@@ -79,6 +81,5 @@ function settledStatus(
     leadTransfereeId: null,
     ready: true,
     notReadyReason: "",
-    version: "0.1.0",
   };
 }

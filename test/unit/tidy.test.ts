@@ -117,6 +117,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     "tls",
     "model/closure.ts",
     "model/closure-texts.ts",
+    "model/format-versions.ts",
     "model/user-ranges.ts",
     "utils",
   ],

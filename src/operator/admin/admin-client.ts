@@ -55,7 +55,7 @@ export interface NodeMember {
   readonly receivingSnapshot: boolean;
   /**
    * How this member fails to keep up with the leader. It is absent if the member keeps up, and in
-   * the status of a follower or of a release that does not judge this.
+   * the status of a follower.
    */
   readonly shortfall?: Shortfall;
 }
@@ -63,6 +63,8 @@ export interface NodeMember {
 /**
  * The status that a node reports about itself. A node that is stopping and has no cluster id yet
  * causes an error instead of being reported as "Unassigned", because it may restart in any state.
+ * The status of a member that is too old must be readable too, and may lack `tls`, `credentials`,
+ * `integrity` and `auth`.
  */
 export type NodeStatus =
   | {
@@ -78,6 +80,8 @@ export type NodeStatus =
       readonly carriedAccess?: NodeCarriedAccess;
       readonly storeId: string;
       readonly version: string;
+      /** The newest format that the node's release supports. */
+      readonly formatVersionMax: number;
       readonly tls?: NodeTls;
       readonly credentials?: NodeCredentials;
     }
@@ -112,39 +116,27 @@ export type NodeStatus =
       readonly leadTransfereeId: number | null;
       readonly ready: boolean;
       readonly notReadyReason: string;
-      /**
-       * Why the node refuses writes for lack of disk space. Empty while there is space, and absent
-       * from nodes of versions that do not report it.
-       */
-      readonly spaceShortage?: string;
+      /** Why the node refuses writes for lack of disk space. Empty while there is space. */
+      readonly spaceShortage: string;
       /** The disk format that the cluster uses. It is absent if the node does not report it. */
       readonly formatVersion?: number;
       /** The highest format that this node would switch to, given its release and its limit. */
-      readonly formatAllowed?: number;
-      /**
-       * How many old revisions of keys the node keeps, by age and by count. Absent from nodes of
-       * versions that do not report it.
-       */
+      readonly formatAllowed: number;
+      /** The newest format that the node's release supports. */
+      readonly formatVersionMax: number;
+      /** How many old revisions of keys the node keeps, by age and by count. */
       readonly historyBounds?: HistoryBounds;
-      /**
-       * Why the node should be restarted when the cluster can spare it. Empty if there is no
-       * reason, and absent from nodes of versions that do not report it.
-       */
-      readonly restartReason?: string;
+      /** Why the node should be restarted when the cluster can spare it, or an empty string. */
+      readonly restartReason: string;
       /**
        * The cluster ids that were chosen for recoveries from quorum loss that were then cancelled.
        * The node will never start a cluster with one of these ids.
        */
       readonly givenUpClusterIds?: readonly string[];
-      /**
-       * The index and term of the last log entry, and the revision of the key-value store. Older
-       * releases do not report these and give 0.
-       */
-      readonly lastIndex?: number;
-      readonly lastTerm?: number;
-      readonly revision?: number;
-      /** Set if a recovery from this member can raise the revision. */
-      readonly canRaiseRevision?: true;
+      /** The index and term of the last log entry, and the revision of the key-value store. */
+      readonly lastIndex: number;
+      readonly lastTerm: number;
+      readonly revision: number;
       readonly version: string;
       /**
        * Set if the node has stopped for good because its committed entries differ from the
@@ -159,21 +151,15 @@ export type NodeStatus =
          */
         readonly stateDiffers?: true;
       };
-      /**
-       * The results of the node's data integrity checks. It is absent from nodes of releases
-       * without such checks.
-       */
+      /** The results of the node's data integrity checks. */
       readonly integrity?: NodeIntegrity;
-      /** It is absent with the key-value store, and from nodes of older releases. */
+      /** It is absent with the key-value store. */
       readonly machine?: NodeMachine;
       readonly tls?: NodeTls;
       readonly credentials?: NodeCredentials;
-      /**
-       * The node's authentication state. It is absent if the node does not support users, as with
-       * older releases and custom state machines.
-       */
+      /** The node's authentication state. It is absent with a custom state machine. */
       readonly auth?: NodeAuth;
-      /** It takes the place of `auth` with a custom state machine, except in older releases. */
+      /** It takes the place of `auth` with a custom state machine. */
       readonly memberAuth?: NodeMemberAuth;
       /** Why a mirror has closed the whole cluster. It is absent if the cluster is open. */
       readonly closedAs?: ClosedAs;
@@ -181,7 +167,7 @@ export type NodeStatus =
       readonly access?: NodeAccess;
     };
 
-/** The TLS state that a node reports. Nodes of releases without TLS do not report it. */
+/** The TLS state that a node reports. */
 export interface NodeTls {
   /** The TLS policy that the node currently enforces. */
   readonly policy: TlsPolicy;
@@ -194,8 +180,8 @@ export interface NodeTls {
   readonly trusted: readonly string[];
   readonly clientAuthorities: readonly string[];
   /**
-   * Whether the node accepts an intermediate CA as a trust anchor. Older releases do not, and need
-   * the root certificate of each CA.
+   * Whether the node accepts an intermediate CA as a trust anchor. Otherwise it needs the root
+   * certificate of each CA.
    */
   readonly trustsIntermediates: boolean;
   /** Why the node could not load the current certificate files, or null if it uses them. */
@@ -241,7 +227,7 @@ export interface RecoverCall {
   readonly clusterId: string;
   readonly abandonedClusterId: string;
   readonly storeId: string;
-  /** Asks to raise the revision. Older releases ignore it. */
+  /** Asks to raise the revision. */
   readonly raise?: { readonly highestKnown: number };
 }
 
@@ -321,7 +307,7 @@ export interface AdminApi {
    * Cancels a recovery from quorum loss: the node permanently refuses a `recover` call with the
    * same arguments. The call is idempotent.
    *
-   * @throws AdminError REFUSED if the node has begun the new cluster, or is of an older release.
+   * @throws AdminError REFUSED if the node has begun the new cluster.
    */
   giveUpRecovery(target: AdminTarget, call: RecoverCall, options: AdminCallOptions): Promise<void>;
   /** Reads a page of a member's users and fences. @throws AdminError */
@@ -343,7 +329,7 @@ export interface AdminApi {
    * Starts a scrub (a full check of the node's stored data). The node's status reports its progress
    * and result under this id. The call is idempotent.
    *
-   * @throws AdminError REFUSED if the node is of a release that cannot scrub.
+   * @throws AdminError
    */
   startScrub(target: AdminTarget, id: string, options: AdminCallOptions): Promise<void>;
   /**
@@ -662,7 +648,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     if (answer.state !== v1.NodeState.UNASSIGNED) {
       throw invalid(address, "cluster_id", `empty in state ${answer.state}`);
     }
-    const { storeId, version } = answer;
+    const { storeId, version, formatVersionMax } = answer;
     return {
       state: "Unassigned",
       storeId,
@@ -672,6 +658,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
       ...(answer.restoreRefusal === "" ? {} : { restoreRefusal: answer.restoreRefusal }),
       ...carriedAccessFrom(answer),
       version,
+      formatVersionMax,
       ...tlsFrom(answer, address),
       ...credentialsFrom(answer),
     };
@@ -705,6 +692,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     notReadyReason: answer.notReadyReason,
     spaceShortage: answer.spaceShortage,
     ...(answer.formatVersionUsed === 0 ? {} : { formatVersion: answer.formatVersionUsed }),
+    formatVersionMax: answer.formatVersionMax,
     formatAllowed: Math.min(answer.formatVersionMax, answer.formatVersionLimit || Infinity),
     restartReason: answer.restartReason,
     ...(answer.givenUpClusterIds.length === 0
@@ -713,7 +701,6 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     lastIndex: number("last_index", answer.lastIndex),
     lastTerm: number("last_term", answer.lastTerm),
     revision: number("revision", answer.revision),
-    ...(answer.canRaiseRevision ? { canRaiseRevision: true } : {}),
     ...(historyBounds === null || historyBounds === undefined
       ? {}
       : {

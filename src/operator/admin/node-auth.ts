@@ -17,14 +17,11 @@ export interface NodeAuth {
   /** True if the operator manages the authentication mode, so that clients cannot change it. */
   readonly isManaged: boolean;
   readonly lastAnonymousCall: AnonymousCall | null;
-  /**
-   * The limits for users that have none of their own. Nodes of releases without operator-managed
-   * users do not report them.
-   */
-  readonly defaultLimits?: UserLimits;
+  /** The limits for users that have none of their own. */
+  readonly defaultLimits: UserLimits;
   /**
    * The number of users that the default storage limit does not apply to, and a few of their names.
-   * It is absent without such a limit, and for nodes of older releases.
+   * It is absent without such a limit.
    */
   readonly unlimitedUsers?: { readonly count: number; readonly names: readonly string[] };
 }
@@ -73,15 +70,11 @@ export function decodeAuth(
   return {
     mode,
     isManaged: managed ?? false,
-    ...(limits === null || limits === undefined
-      ? {}
-      : {
-          defaultLimits: {
-            storageBytes: limits.storageBytes ?? 0,
-            watches: limits.watches ?? 0,
-            callsPerSecond: limits.callsPerSecond ?? 0,
-          },
-        }),
+    defaultLimits: {
+      storageBytes: limits?.storageBytes ?? 0,
+      watches: limits?.watches ?? 0,
+      callsPerSecond: limits?.callsPerSecond ?? 0,
+    },
     ...(unlimited === null
       ? {}
       : { unlimitedUsers: { count: unlimited.count ?? 0, names: unlimited.names ?? [] } }),

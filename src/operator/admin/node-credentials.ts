@@ -1,6 +1,6 @@
 import type { raft } from "../../gen/proto.js";
 
-/** How far a node has followed a rotation. Releases that cannot rotate do not report it. */
+/** How far a node has followed a rotation. */
 export interface NodeCredentials {
   /** The ids of the admin tokens that the node accepts. It sends the first one itself. */
   readonly tokenIds: readonly string[];

@@ -7,7 +7,7 @@ export interface NodeMachine {
   readonly knownRulesVersion: number | null;
   readonly codeHash: string;
   readonly isEmbedded: boolean;
-  /** These are missing before release 0.6.0. */
+  /** These are missing if the node does not report both. */
   readonly timeZone?: string;
   readonly locale?: string;
   /** It is null unless the state machine keeps its state in rows. */

@@ -69,7 +69,10 @@ export interface StoredUser extends ClosedFields {
   readonly keyPrefix?: string;
   /** What the user may do. It is absent unless the user exists. */
   readonly declared?: Pick<ManagedUser, "access" | "keyPrefix" | "ranges" | "limits" | "command">;
-  /** Members before 0.7.0 do not report it. users.proto explains the fields. */
+  /**
+   * users.proto explains the fields. Members that are too old do not report them, but the
+   * certificates of their users are still renewed, also at a standby.
+   */
   readonly login?: {
     readonly isMirrored: boolean;
     readonly isUnmanaged: boolean;

@@ -210,7 +210,8 @@ function s3Variables(s3: Destination["s3"]): readonly EnvVar[] {
   const { credentialsSecretName: name, region } = s3 ?? {};
   return [
     // The S3 credentials are passed both as a mounted folder and as environment variables, because
-    // raftctl in images up to release 0.3.0 does not read them from the folder.
+    // raftctl in images up to release 0.3.0 does not read them from the folder. A cluster with
+    // such an image is still backed up, and dropping the variables would replace every archive pod.
     ...(name === undefined
       ? []
       : S3_KEYS.map((key) => ({

@@ -1,4 +1,3 @@
-import { RAISE_REVISION_VARIABLE } from "../crd/restore-variables.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { claimName, DATA_VOLUME_NAME } from "../crd/names.ts";
 import { ownedMeta, type Manifest } from "../kubernetes-host/manifests/manifest.ts";
@@ -18,9 +17,6 @@ import {
 import type { Encryption } from "./pod-secrets.ts";
 import type { Destination } from "./raft-backup.ts";
 import type { JobSpec, PodSpec } from "../kube-runtime/kube-types.ts";
-
-/** What an image that cannot follow `raiseRevisionAbove` adds to the revision instead. */
-const OLDER_IMAGE_BUMP = 1_000_000_000;
 
 /**
  * The scratch folder in the restore Job's pod. An etcd snapshot or a zip file is downloaded there
@@ -94,7 +90,7 @@ export function buildRestoreJob(
     toRevision,
     timeline,
     raiseRevisionAbove: above,
-    bumpRevision = above === undefined ? undefined : OLDER_IMAGE_BUMP,
+    bumpRevision,
     skipHashCheck,
     encryption,
   } = source;
@@ -123,7 +119,10 @@ export function buildRestoreJob(
               ...(toTime === undefined ? [] : [`--to-time=${toTime}`]),
               ...(toRevision === undefined ? [] : [`--to-revision=${toRevision}`]),
               ...(timeline === undefined ? [] : [`--timeline=${timeline}`]),
-              ...(bumpRevision === undefined ? [] : [`--bump-revision=${bumpRevision}`]),
+              ...(above === undefined ? [] : [`--raise-revision-above=${above}`]),
+              ...(bumpRevision === undefined || above !== undefined
+                ? []
+                : [`--bump-revision=${bumpRevision}`]),
               ...(skipHashCheck === true ? ["--skip-hash-check"] : []),
               ...(inPlace?.args ?? []),
             ],
@@ -136,12 +135,7 @@ export function buildRestoreJob(
                 ...(inPlace === undefined ? [] : [roomForMember(cluster)]),
               ],
             },
-            env: [
-              { name: "TMPDIR", value: SPOOL_PATH },
-              ...(above === undefined
-                ? []
-                : [{ name: RAISE_REVISION_VARIABLE, value: String(above) }]),
-            ],
+            env: [{ name: "TMPDIR", value: SPOOL_PATH }],
             mounts: [
               { name: DATA_VOLUME_NAME, mountPath: DATA_PATH },
               { name: "spool", mountPath: SPOOL_PATH },

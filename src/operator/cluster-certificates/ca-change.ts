@@ -22,15 +22,14 @@ export function heldChain(
   cluster: RaftCluster,
   facts: {
     readonly stored: StoredCertificates | null;
-    readonly canRotate: boolean;
     readonly nowMs: number;
   },
 ): readonly [Certificate, ...Certificate[]] | null {
-  const { stored, canRotate, nowMs } = facts;
+  const { stored, nowMs } = facts;
   const { secretName, client } = cluster.spec.tls ?? {};
   const rotation = activeRotation(cluster);
   const isRevoking = rotation?.phase === "Revoking" && rotation.credentials.includes("members-ca");
-  const mayWait = canRotate && secretName === undefined && client?.mode !== "Off" && !isRevoking;
+  const mayWait = secretName === undefined && client?.mode !== "Off" && !isRevoking;
   if (!mayWait || stored === null || whyNotUsable(stored, { names: [], nowMs }) !== null) {
     return null;
   }

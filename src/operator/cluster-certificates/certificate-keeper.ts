@@ -64,13 +64,11 @@ export interface MemberCertificates {
    */
   readonly host: string | null;
   /**
-   * The name of a pod whose older image only accepts root certificates as trusted CAs, or null if
-   * there is no such pod.
+   * The name of a pod that only accepts root certificates as trusted CAs, as those of release 0.2.0
+   * do, or null. Their certificates are still renewed while they wait for their upgrade.
    */
   readonly needsRoot: string | null;
   readonly reports: readonly MemberReport[];
-  /** True if no member runs a release without rotations. */
-  readonly canRotate?: boolean;
 }
 
 interface KeptCluster {
@@ -102,7 +100,7 @@ export async function keepCertificates(
   const { store, nowMs } = dependencies;
   const { cluster, members } = request;
   const stored = await store.read(cluster, signal);
-  const held = heldChain(cluster, { stored, canRotate: members.canRotate === true, nowMs });
+  const held = heldChain(cluster, { stored, nowMs });
   const facts = { ...dependencies, stored, held };
   const read = await orProblem(readSource(request, facts, signal), signal);
   const trust = await readClientTrust(cluster, facts, signal);

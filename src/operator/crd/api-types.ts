@@ -323,7 +323,7 @@ export interface RestoreReport {
 
 /** How a restore in place keeps the present users, roles and fences. */
 export interface RestoreAccessStatus {
-  /** They are `NotRead` while no old member responds, and `NotSupported` with an older image. */
+  /** They are `NotRead` while no old member responds, and `NotSupported` in a status of 0.7.0. */
   readonly state: "Carried" | "NotRead" | "NotSupported";
   /** The pod from which they were read last, and when. */
   readonly podName?: string;

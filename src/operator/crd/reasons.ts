@@ -26,6 +26,7 @@ export const DEGRADED_REASONS = [
   "MembersUnhealthy",
   "ClaimDeleted",
   "AuthNotEnforced",
+  "MembersTooOld",
 ] as const;
 export type DegradedReason = (typeof DEGRADED_REASONS)[number];
 
@@ -45,6 +46,7 @@ export type ScaleBlockReason =
   | "WouldLoseQuorum"
   | "ClaimDeleted"
   | "MembersNotHealthy"
+  | "MembersTooOld"
   | "MemberDiverged";
 
 export type MemberChangeReason =
@@ -91,6 +93,7 @@ export interface ClusterReasons {
       | "ClaimDeleted"
       | "MovingMember"
       | "MemberRestarting"
+      | "MembersTooOld"
       | "MembersNotReady";
   };
   Available: { True: "QuorumHealthy"; False: UnavailableReason; Unknown: "AdminUnreachable" };
@@ -170,6 +173,7 @@ export interface ClusterReasons {
     True: "WithinFormatLimit";
     False: "FormatLimitPassed" | "FormatLimitNotEnforced";
   };
+  MembersTooOld: { True: "UpgradeNeeded" | "ReleaseSkipped" };
   CredentialsRotated: {
     True: "Complete";
     False:

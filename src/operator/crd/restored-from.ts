@@ -9,8 +9,8 @@ export function restoredFromClause(clusterId: string | undefined): string {
 }
 
 /**
- * Returns the cluster id in the result of `raftctl snapshot restore`, or null. Older releases name
- * none, and the snapshots of etcd and of a tenant have none.
+ * Returns the cluster id in the result of `raftctl snapshot restore`, or null. The snapshots of
+ * etcd and of a tenant have none.
  */
 export function restoredFromIn(output: string): string | null {
   return /, with the data of cluster (\S+)\s*$/.exec(output)?.[1] ?? null;

@@ -152,6 +152,6 @@ export function notDialled(pod: PodObservation): NodeReport {
 /** Returns why the node itself asks to be restarted, or an empty string if it does not. */
 export function restartReasonOf(report: NodeReport): string {
   return report.kind === "answered" && report.status.state === "Assigned"
-    ? (report.status.restartReason ?? "")
+    ? report.status.restartReason
     : "";
 }

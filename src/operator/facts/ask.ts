@@ -14,6 +14,7 @@ import type { RetainedStatus } from "../crd/retention.ts";
 import type { RulesOutcome } from "../crd/tenant-rules.ts";
 import type { ProtectionCheck } from "./protection.ts";
 import type { CertificateState } from "../cluster-certificates/certificate-keeper.ts";
+import { formatLimitOf } from "../crd/format-limit.ts";
 
 export type { NodeReport } from "./ask-pod.ts";
 
@@ -163,7 +164,7 @@ function settingsOf(seen: Look): MemberSettings {
     scaleCommand,
     tlsPolicy: spec.paused ? undefined : status?.tls?.policy,
     historyBounds: hasNewSettings ? historyBoundsOf(cluster) : undefined,
-    formatLimit: spec.paused ? undefined : { version: spec.maxFormatVersion ?? 0 },
+    formatLimit: spec.paused ? undefined : { version: formatLimitOf(spec) ?? 0 },
     holdPolicy: spec.paused ? undefined : holdPolicyOf(cluster),
     historyBoundsAreDefault: hasNewSettings ? !isCompactionAsked(spec) : undefined,
     // The schedule of data integrity checks is sent to the nodes even if `spec.integrityChecks` is

@@ -16,9 +16,6 @@ export function memberCertificates(observation: ClusterObservation): MemberCerti
     host: parseHostPort(pods[0]?.pod.peerAddress ?? "")?.host ?? null,
     needsRoot: old?.pod.name ?? null,
     reports: reportsOf(observation),
-    canRotate: pods.every(
-      ({ report }) => report.kind !== "answered" || report.status.credentials !== undefined,
-    ),
   };
 }
 

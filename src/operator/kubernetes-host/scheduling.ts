@@ -146,7 +146,7 @@ function podsByDomain(
   return domains;
 }
 
-/** Whether all constraints leave out uncounted pods, which those from before 0.6.0 do not. */
+/** Whether all constraints leave out uncounted pods, which one from an admission policy may not. */
 function heedsUncounted({ spec }: PodPlacement): boolean {
   return (spec?.topologySpreadConstraints ?? []).every(
     (constraint) => constraint.labelSelector === undefined || excludesUncounted(constraint),

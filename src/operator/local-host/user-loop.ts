@@ -123,7 +123,6 @@ export function readinessOf({ metadata, status }: LocalUser): {
     ? ready
     : {
         reason: "Waiting",
-        message:
-          "the process that runs the cluster has not reconciled it yet; if that is an older raftctl, stop the cluster and start it again",
+        message: "the process that runs the cluster has not reconciled it yet",
       };
 }

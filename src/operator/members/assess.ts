@@ -209,8 +209,7 @@ export function isHealthy(
 }
 
 /**
- * Whether the leader reports that this member does not keep up. It is false if there is no leader,
- * or if the leader's release does not judge that.
+ * Whether the leader reports that this member does not keep up. It is false if there is no leader.
  */
 export function fallsShort({ nodeID }: MemberIds, leader: AssignedPod | null): boolean {
   const known = leader?.node.members.find(({ nodeId }) => String(nodeId) === nodeID);

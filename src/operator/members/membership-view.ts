@@ -28,6 +28,7 @@ import { extraOrdinal, lowestNeededOrdinal, ordinalsToRead, wantedOrdinals } fro
 import type { NodeTarget } from "./intent.ts";
 import { type VolumeChange, volumeChangeOf } from "./volume-change.ts";
 import { hasIntactMajority } from "./deleted-claims.ts";
+import { whyTooOld } from "../facts/old-members.ts";
 
 export interface ViewMember extends MemberStatus {
   readonly node: NodeMember;
@@ -83,6 +84,8 @@ export class MembershipView {
    * hashes or writes has found, or is null if there is none.
    */
   readonly difference: string | null;
+  /** Why the members must be upgraded before any of them is changed, or null. */
+  readonly tooOld: string | null;
   readonly operation: MembershipOperation | null;
   readonly joinTimeout: JoinTimeoutStatus | null;
   readonly replaceRequest: ReplaceRequest | null;
@@ -123,6 +126,7 @@ export class MembershipView {
     this.difference =
       differenceSentence(facts.observation, facts.assessment.members) ??
       writeDifferenceSentence(facts.observation, facts.assessment.members);
+    this.tooOld = whyTooOld(facts.observation);
     this.operation =
       status.operation === undefined || status.operation.type === "Bootstrap"
         ? null

@@ -20,6 +20,9 @@ export function obstacleToReplacing(
   replacement: Replacement,
 ): Blocked | null {
   const { member, cause, acceptsDataLoss } = replacement;
+  if (view.tooOld !== null) {
+    return blockedBy("MembersTooOld", `${member.podName} is not replaced, because ${view.tooOld}`);
+  }
   const obstacle =
     whyTooFewVoters(view, replacement) ??
     (acceptsDataLoss ? null : riskToLastCopy(view, member.nodeID)) ??
@@ -44,11 +47,7 @@ export function obstacleToReplacing(
 
 /** Returns the voters that have to pass a scrub before this member is removed. */
 export function votersToScrub(view: MembershipView, member: ViewMember): readonly ViewMember[] {
-  return othersOf(view, member).filter((voter) => voter.isHealthy && canScrub(view, voter));
-}
-
-function canScrub(view: MembershipView, voter: ViewMember): boolean {
-  return view.nodeOf(voter)?.integrity !== undefined;
+  return othersOf(view, member).filter(({ isHealthy }) => isHealthy);
 }
 
 function othersOf(view: MembershipView, member: ViewMember): readonly ViewMember[] {
@@ -139,12 +138,6 @@ export function waitsForScaling(view: MembershipView, member: ViewMember): boole
 /** Returns why nothing can prove that the other voters have all of this member's data. */
 function whyNotProven(view: MembershipView, member: ViewMember): Obstacle | null {
   const command = `${commandFor(view, member)} --accept-data-loss`;
-  const older = othersOf(view, member).filter((voter) => voter.isHealthy && !canScrub(view, voter));
-  if (older.length > 0) {
-    return refusal(
-      `the release of ${namesOf(older)} cannot scrub its data: make a backup, and then run ${command}`,
-    );
-  }
   return isAheadOfLeader(view, member)
     ? refusal(
         `it may hold committed entries that the leader lacks: read its data (${view.podOf(member)?.rescue.read ?? ""}), and then run ${command}`,

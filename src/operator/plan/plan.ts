@@ -43,6 +43,7 @@ import { firstRecord } from "../verdicts/tls-record.ts";
 import type { Transients } from "../verdicts/transients.ts";
 import { statusEvents } from "../verdicts/transition-events.ts";
 import type { EventReason } from "../crd/reasons.ts";
+import { findOldMembers } from "../facts/old-members.ts";
 
 export interface PlanContext {
   readonly defaults: {
@@ -479,6 +480,9 @@ function decideEmpty(facts: Facts, first: Parameters<typeof reserveBootstrap>[1]
   const copied = copiedCluster(cluster);
   if (copied !== null) {
     return adopt(facts, copied.clusterID);
+  }
+  if (findOldMembers(facts.observation) !== null) {
+    return wait(facts, "Undecided");
   }
   // Bootstrapping waits while the API server refuses the StatefulSet and a person has to fix the
   // spec, because once the cluster exists, correcting its storage class means replacing every

@@ -11,6 +11,7 @@ import { highestRevision } from "../facts/passed-revision.ts";
 import { majorityOf, type PlanFacts } from "../members/membership-view.ts";
 import { abandonedOrdinals } from "../members/ordinals.ts";
 import type { SurvivorCall } from "./step.ts";
+import { whyTooOld } from "../facts/old-members.ts";
 
 /**
  * The next step of recovering from a permanent loss of quorum. A user has to ask for the recovery
@@ -67,6 +68,10 @@ function startRecovery(
   request: string,
   whyNot: typeof whyNotLost,
 ): RecoveryDecision {
+  const tooOld = whyTooOld(observation);
+  if (tooOld !== null) {
+    return refusalOf(tooOld);
+  }
   const parsed = parseRecoverFrom(request);
   if (parsed === null) {
     return refusalOf(`${JSON.stringify(request)} is not POD/STOREID or POD/STOREID/keep-revision`);

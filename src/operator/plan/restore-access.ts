@@ -88,11 +88,7 @@ export function accessChanges(
   }
   const { carriedAccess: carried } = node;
   if (carried === undefined || carried.version === "") {
-    const members = oldMembers(facts).filter((one) => one.node.appliedIndex > 0);
-    const isOlder = (one: AssignedPod): boolean => !one.node.access && !one.node.divergence;
-    const isSupported = carried !== undefined && !(members.length > 0 && members.every(isOlder));
-    const state = isSupported ? "NotRead" : "NotSupported";
-    return { access: access?.state === state ? access : { state } };
+    return { access: access?.state === "NotRead" ? access : { state: "NotRead" } };
   }
   const { accessWarnings = 0, ...rest } = report;
   return {

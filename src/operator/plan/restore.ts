@@ -31,6 +31,7 @@ import {
 import { accessChanges, carryStep, type NewPod, refreshAccess } from "./restore-access.ts";
 import { abandonOld, continueSwitch, unconfirmedPods } from "./restore-switch.ts";
 import { workloadFirstOrdinal, workloadSize } from "./workload.ts";
+import { whyTooOld } from "../facts/old-members.ts";
 
 /** No member is added or replaced during a restore, so a forgotten one must end by itself. */
 const UNCONFIRMED_MAX_MS = 3_600_000;
@@ -121,7 +122,7 @@ function whyNotRestorable({ observation, assessment: { identity } }: PlanFacts):
   }
   return identity.kind === "mismatch" && identity.abandonedId === undefined
     ? identity.message
-    : null;
+    : whyTooOld(observation);
 }
 
 function fail(facts: RestoreFacts, failure: string): RestoreDecision {
@@ -216,7 +217,7 @@ function prove(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | 
     const refusal = node.state === "Unassigned" ? node.restoreRefusal : undefined;
     return fail(
       facts,
-      `${name} cannot begin a cluster with the backup: ${refusal ?? "its image is too old, or its volume has lost the data"}`,
+      `${name} cannot begin a cluster with the backup: ${refusal ?? "its volume has lost the data"}`,
     );
   }
   const fresh = { pod, node };

@@ -11,6 +11,7 @@ import { transferFrom } from "../members/scale-in.ts";
 import { hasLongHadNoLeader, isRollStalled } from "./stalled-roll.ts";
 import type { Step } from "./step.ts";
 import { indispensablePods } from "../members/deleted-claims.ts";
+import { findOldMembers, isUpgradeStopped } from "../facts/old-members.ts";
 
 /**
  * The roles that a pod can have in a rolling update, ordered by how much the cluster loses when the
@@ -47,6 +48,7 @@ interface Voters {
  * - A single voter is restarted too: whoever changes the spec accepts the short outage.
  * - A pod that can vote is left alone if its successor could not be scheduled.
  * - A pod whose claim is being deleted is left alone unless a majority has intact claims.
+ * - Members before release 0.7.0 are left alone while they are the quorum that newer pods refuse.
  *
  * Only a ready voter is evicted instead of deleted, and only where the quorum can spare one.
  * Disruption budgets refuse the eviction of unready pods while others are unready too, and the new
@@ -79,7 +81,11 @@ export function planRoll(facts: PlanFacts): Step | null {
     return leader?.pod.uid === uid ? "leading" : ready ? "voting" : "sick";
   };
   const indispensable = indispensablePods(facts);
+  const oldMembers = findOldMembers(observation);
+  const serving =
+    oldMembers && isUpgradeStopped(oldMembers, assessment.members) ? oldMembers.old : [];
   const [next] = observation.pods
+    .filter(({ pod }) => !serving.includes(pod))
     .map(({ pod, report }) => ({ pod, ownReason: restartReasonOf(report) }))
     .filter(({ pod, ownReason }) => !pod.terminating && (isOutdated(pod) || ownReason !== ""))
     // A node that restarts inside its pod keeps the claim.
@@ -144,9 +150,11 @@ function mayGo(
       const operation = status?.operation;
       // Between the two halves of a replacement, two voters are left, and both are needed.
       const lacksThirdVoter = voters.count === 2 && spec.replicas > 2;
+      const isChanging =
+        lacksThirdVoter || (operation !== undefined && operation.type !== "Bootstrap");
       return (
-        !lacksThirdVoter &&
-        (operation === undefined || operation.type === "Bootstrap") &&
+        // A change of old members waits for their upgrade, which therefore cannot wait for it.
+        (!isChanging || findOldMembers(observation) !== null) &&
         members.length > 0 &&
         members.every(({ podName, ready }) => ready || podName === pod.name)
       );

@@ -1,4 +1,3 @@
-import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { assertNever } from "../../utils/assert.ts";
 import type { AdminApi, AdminCallOptions, AdminTarget } from "../admin/admin-client.ts";
 import { AdminError } from "../admin/admin-client.ts";
@@ -136,7 +135,7 @@ async function execute(
       // that starts the new cluster, possibly from another operator, could still arrive, and both
       // clusters would run.
       const target = await targetOf(step.node, host, request);
-      await admin.giveUpRecovery(target, step.call, { deadlineMs, signal }).catch(unlessOlder);
+      await admin.giveUpRecovery(target, step.call, { deadlineMs, signal });
       const clusterId = step.call.abandonedClusterId;
       await host.setAbandoned(cluster, { clusterId, isOver: true }, signal);
       await writeStatus(step, host, request);
@@ -333,12 +332,4 @@ async function deletePod(
       message: `replacing ${step.podName}: ${step.because}`,
     },
   ]);
-}
-
-/** Rethrows the error, unless it says that the node's release is too old to have the method. */
-function unlessOlder(error: unknown): void {
-  const detail = error instanceof AdminError ? error.detail : null;
-  if (detail?.code !== "REFUSED" || detail.grpcCode !== RPC_CODE.UNIMPLEMENTED) {
-    throw error;
-  }
 }

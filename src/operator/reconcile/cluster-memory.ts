@@ -3,7 +3,6 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import type { HostError } from "../crd/host-error.ts";
 import type { ListedUsers } from "../facts/ask.ts";
 import type { ProtectionMemory } from "../facts/protection.ts";
-import { OPERATOR_GONE_MS } from "./other-operator.ts";
 import type { Ensured } from "../plan/plan.ts";
 import type { StepKind, WorkloadTarget } from "../plan/step.ts";
 import type { StepFailure } from "../verdicts/step-failure.ts";
@@ -78,8 +77,6 @@ export class ClusterMemory {
   #repairs = 0;
   #statusWrittenMs = -Infinity;
   #otherOperator: string | null = null;
-  #isSigned = false;
-  #unsignedMs = -Infinity;
   #reconcilesRefusedByLeader = 0;
   readonly #hostRefusals = new Map<StepKind, HostRefusal>();
   readonly transients: Transients;
@@ -179,24 +176,6 @@ export class ClusterMemory {
 
   get otherOperator(): string | null {
     return this.#otherOperator;
-  }
-
-  /**
-   * Detects that an operator of an older release also manages this resource. Such an operator
-   * overwrites the status without `status.operator`, the field with the managing operator's name,
-   * and undoes all other changes as well. Returns whether a status with this operator's name
-   * (`own`) was recently replaced by one without a name.
-   *
-   * If the CRD lacks that field, the name is never seen and the result is false. A status that was
-   * merely wiped has no conditions either, so it does not count.
-   */
-  rememberSignature({ status }: RaftCluster, own: string | null, nowMs: number): boolean {
-    const isWritten = status?.conditions !== undefined && status.conditions.length > 0;
-    if (isWritten && status.operator === undefined && this.#isSigned) {
-      this.#unsignedMs = nowMs;
-    }
-    this.#isSigned = own !== null && status?.operator?.name === own;
-    return nowMs - this.#unsignedMs < OPERATOR_GONE_MS;
   }
 
   rememberStatus(nowMs: number): void {

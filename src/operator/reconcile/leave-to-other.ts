@@ -18,12 +18,9 @@ export async function leaveToOther(
 ): Promise<boolean> {
   const { ownName, memory, signal } = request;
   const { host, logger, now, isRunning } = dependencies;
-  const nowMs = now();
-  const wasReplacedUnsigned = memory.rememberSignature(cluster, ownName, nowMs);
-  const named = otherOperator(cluster, ownName, nowMs);
+  const named = otherOperator(cluster, ownName, now());
   const isGone = named !== null && (await isRunning?.(named, signal)) === false;
-  const unnamed = wasReplacedUnsigned ? "of an older release" : null;
-  const other = isGone ? unnamed : (named ?? unnamed);
+  const other = isGone ? null : named;
   const isNews = memory.rememberOther(other);
   if (other === null) {
     return false;

@@ -44,17 +44,14 @@ export const FIRST_STEP: Progress = {
 
 /** Returns why the cluster cannot rotate these credentials, or null if it can. */
 export function whyNotRotate(
-  { cluster, pods }: RotationFacts["observation"],
+  { cluster }: RotationFacts["observation"],
   rotation: Pick<RotationStatus, "credentials" | "cause">,
 ): string | null {
   const isByIssuer = rotation.cause !== undefined && cluster.spec.tls?.issuerRef !== undefined;
   const credentials = rotation.credentials.filter((one) => !isByIssuer || one !== "members-ca");
-  const old = pods.find(
-    ({ report }) => report.kind === "answered" && report.status.credentials === undefined,
+  return (
+    credentials.map((one) => whyNotRotatable(cluster, one)).find((why) => why !== null) ?? null
   );
-  return old === undefined
-    ? (credentials.map((one) => whyNotRotatable(cluster, one)).find((why) => why !== null) ?? null)
-    : `${old.pod.name} runs a release that cannot rotate credentials, so upgrade the cluster first`;
 }
 
 /**

@@ -23,6 +23,7 @@ import {
 } from "./new-credentials.ts";
 import { FIRST_STEP, planRotation, type Progress, whyNotRotate } from "./plan-rotation.ts";
 import type { RotationHost } from "./rotation-host.ts";
+import { whyTooOld } from "../facts/old-members.ts";
 
 /** A kubelet may refresh a mount before it has seen the new Secret, so it is asked again. */
 const REFRESH_EVERY_MS = 15_000;
@@ -158,7 +159,13 @@ export class RotationRound {
     if (request?.isCancelled === true && phase !== "Revoking") {
       return { phase: "Cancelled", message: STILL_VALID };
     }
-    const obstacle = whyNotRotate(this.#observation, rotation);
+    const tooOld = whyTooOld(this.#observation);
+    // Only a request that clients have not been told of fails. Any other rotation is still needed.
+    if (tooOld !== null && (phase !== "Trusting" || rotation.cause !== undefined)) {
+      await this.#keepCertificates(this.#trusted);
+      return { phase, message: `waiting for an upgrade, because ${tooOld}` };
+    }
+    const obstacle = tooOld ?? whyNotRotate(this.#observation, rotation);
     const next = obstacle === null ? await this.#newCredentials(rotation) : null;
     if (next === null) {
       const lost = `the Secret ${rotationSecretName(cluster.metadata.name)} was deleted or changed`;

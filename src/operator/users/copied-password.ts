@@ -55,7 +55,7 @@ export function copiedPasswordOf(facts: ReachedFacts): CopiedPassword | null {
   if (before === null && !leader.stored.exists && leader.wasDeleted !== true) {
     return follows ? { state: "Absent" } : SETTLED;
   }
-  // Older members cannot compare passwords, so the first one that is seen counts as the same.
+  // Without `login`, passwords cannot be compared, so the first one seen counts as the same.
   const isSame = leader.stored.login?.hasPassword ?? (before === null && leader.stored.exists);
   const knownID = isSame ? passwordIdIn(facts) : before?.knownID;
   const next = { ...generationOf(facts, before), ...(knownID !== undefined && { knownID }) };

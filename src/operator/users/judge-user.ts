@@ -14,6 +14,7 @@ import { clusterKeyOf, isGuest, keyPrefixOf, type RaftUser, secretNameOf } from 
 import type { FoundCluster, LeaderAnswer, UserFacts } from "./user-facts.ts";
 import { trustedByClients } from "./user-secret.ts";
 import { withoutRotatedCas } from "../cluster-certificates/user-certificates.ts";
+import { whyTooOld } from "../facts/old-members.ts";
 
 /**
  * The reason and message of a RaftUser's `Ready` status condition. All reasons but `Ready` make the
@@ -68,7 +69,6 @@ export type SignerResult = { readonly kind: "found"; readonly ca: CertificateFil
 /** The default of `spec.auth.maxRetained`. */
 const RETAINED_MAX = 10;
 const FAILED_PRECONDITION: number = RPC_CODE.FAILED_PRECONDITION;
-const UNIMPLEMENTED: number = RPC_CODE.UNIMPLEMENTED;
 
 function blocked(reason: UserVerdict["reason"], message: string): Blocked {
   return { kind: "blocked", verdict: { reason, message } };
@@ -102,7 +102,7 @@ export function reach(facts: UserFacts): ReachResult {
     return blocked("NotSupported", `${why}: use spec.auth.certificates of the cluster instead`);
   }
   if (leader.kind === "unsupported") {
-    const message = `the release of ${name} does not support RaftUser, or its state machine has no users: use a newer image`;
+    const message = `${name} has no users: ${whyTooOld(cluster.observation) ?? "it runs a custom state machine"}`;
     return blocked("NotSupported", message);
   }
   return leader.kind === "unavailable"
@@ -197,12 +197,7 @@ export function withNote({ reason, message }: UserVerdict, note: string): UserVe
 
 /** Returns why the leader has refused a call, or null if the call merely has to be repeated. */
 export function refusalOf({ detail, message }: AdminError): string | null {
-  if (detail.code !== "REFUSED") {
-    return null;
-  }
-  return detail.grpcCode === UNIMPLEMENTED
-    ? "the release of the cluster's leader is too old for that, so set spec.image of the cluster to a newer one"
-    : message;
+  return detail.code === "REFUSED" ? message : null;
 }
 
 export function whyUnreadable({ unreadable }: UserFacts): UserVerdict | null {

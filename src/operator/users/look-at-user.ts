@@ -77,7 +77,7 @@ export function usersLeader(observation: ClusterObservation): UsersLeader {
   if (leader === null || adminToken === null) {
     return { kind: "unavailable", why: "it has no leader" };
   }
-  if (leader.node.auth?.defaultLimits === undefined) {
+  if (leader.node.auth === undefined) {
     return { kind: "unsupported" };
   }
   const security = pods.find(({ pod }) => pod.uid === leader.pod.uid)?.security ?? null;

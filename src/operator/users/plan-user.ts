@@ -153,7 +153,7 @@ function planRecorded(
   const password = passwordOf(facts, record, context.newPassword);
   const wanted = { record, password, nowMs, isSuspensionRefused: Boolean(context.rules?.refusal) };
   const obstacle = whyPasswordIsHeld(facts) ?? refusal;
-  // Older members show only by a refusal that their users are copied too.
+  // Without `login`, only a refusal shows that the mirror copies the users too.
   const isCopied =
     stored.login !== undefined ||
     obstacle?.reason === "ClusterClosed" ||

@@ -45,7 +45,7 @@ export type LeaderAnswer =
   | { readonly kind: "unsupported" }
   | { readonly kind: "unavailable"; readonly why: string };
 
-/** Whether a mirror copies the cluster's users. Older members only say that it is a target. */
+/** Whether a mirror copies the cluster's users. Without `login`, every mirror is taken to do so. */
 export function isStandby(observation: ClusterObservation, { login }: StoredUser): boolean {
   return login?.isMirrored ?? leaderOf(assignedPods(observation))?.node.closedAs === "target";
 }

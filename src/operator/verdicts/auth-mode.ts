@@ -59,11 +59,6 @@ export function planAuthMode(observation: ClusterObservation): AuthModeStep {
   if (mode === null) {
     return { kind: "set", mode, leader };
   }
-  const old = members.find(({ node }) => node.ready && node.auth === undefined);
-  if (old !== undefined) {
-    const why = `the release of ${old.pod.name} does not support users, or its state machine has none: use a newer image, or leave spec.auth.mode out`;
-    return { kind: "wait", why };
-  }
   const ignorant = mode === "Require" ? findIgnorant(observation, members) : undefined;
   return ignorant === undefined
     ? { kind: "set", mode, leader }
@@ -172,15 +167,6 @@ export function authenticatedVerdict(
       : (own.obstacle?.why ??
         (silent === "" ? "the members are changing their mode" : `no response from ${silent}`));
     return no("Changing", `${wanted} is not in force yet: ${why}`);
-  }
-  const report = reportOf(assignedPods(observation));
-  if (
-    auth.defaultLimits !== undefined &&
-    report !== undefined &&
-    report.defaultLimits === undefined
-  ) {
-    const why = "the members' release does not support limits: use a newer image";
-    return no("Changing", `spec.auth.defaultLimits is not in force yet: ${why}`);
   }
   if (auth.certificates !== undefined && cluster.status?.tls === undefined) {
     const why = "spec.auth.certificates needs spec.tls, because this cluster has no certificates";

@@ -25,6 +25,7 @@ import { volumeGrowth } from "./volume-growth.ts";
 import { formatLimitedVerdict } from "./format-limited.ts";
 import { tenantRulesVerdict } from "./tenant-rules-applied.ts";
 import { withOutage } from "./lasting-outage.ts";
+import { membersTooOldVerdict } from "./members-too-old.ts";
 
 /**
  * What each status condition would say at this moment, before short-lived states are filtered out.
@@ -51,6 +52,7 @@ type OptionalType =
   | "ZonesBalanced"
   | "DeletionProtected"
   | "FormatLimited"
+  | "MembersTooOld"
   | "CredentialsRotated"
   | "BackupsScheduled";
 
@@ -85,6 +87,7 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
     ZonesBalanced: zonesBalancedVerdict(facts),
     DeletionProtected: deletionProtectedVerdict(observation),
     FormatLimited: formatLimitedVerdict(observation),
+    MembersTooOld: membersTooOldVerdict(observation),
     CredentialsRotated: credentialsRotatedVerdict(observation.cluster),
     BackupsScheduled: backupsVerdict(observation, nowMs),
   };
@@ -135,6 +138,7 @@ export function reportConditions(
     ["ZonesBalanced", verdicts.ZonesBalanced],
     ["DeletionProtected", verdicts.DeletionProtected],
     ["FormatLimited", verdicts.FormatLimited],
+    ["MembersTooOld", verdicts.MembersTooOld],
     ["CredentialsRotated", verdicts.CredentialsRotated],
     ["BackupsScheduled", verdicts.BackupsScheduled],
   ];

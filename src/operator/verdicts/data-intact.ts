@@ -23,7 +23,7 @@ const DESCRIPTION_LENGTH_MAX = 400;
 
 /**
  * Computes the status condition DataIntact from the members' checks of their stored data. Returns
- * null if no member runs a release with such checks.
+ * null if no member has ever reported such checks.
  */
 export function dataIntactVerdict(facts: ConditionFacts): VerdictOf<"DataIntact"> | null {
   const {

@@ -13,6 +13,8 @@ import { whyOpen } from "./member-auth.ts";
 import { isRestarting } from "./restarting.ts";
 import { nameWithSilence } from "./silence.ts";
 import { deletedClaimsSentence } from "./deleted-claims.ts";
+import { whyTooOld } from "../facts/old-members.ts";
+import { whyStuckOnOldMembers } from "./members-too-old.ts";
 
 interface Finding {
   readonly message: string;
@@ -70,6 +72,7 @@ const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Findin
     const message = whyOpen(observation);
     return message === null ? null : { message, needsPerson: false };
   },
+  MembersTooOld: findMembersTooOld,
 };
 
 /** Returns all problems of the cluster's members, with the most serious first. */
@@ -78,6 +81,23 @@ export function findProblems(facts: ConditionFacts): readonly Problem[] {
     const finding = FINDERS[reason](facts);
     return finding === null ? [] : [{ reason, ...finding }];
   });
+}
+
+/** A change of the members that waits for the upgrade needs a person, unless pods are replaced. */
+function findMembersTooOld(facts: ConditionFacts): Finding | null {
+  const { observation, membership } = facts;
+  const stuck = whyStuckOnOldMembers(facts);
+  if (stuck !== null) {
+    return { message: stuck, needsPerson: true };
+  }
+  const message = whyTooOld(observation);
+  if (message === null) {
+    return null;
+  }
+  const isRolling = observation.pods.some(({ pod }) => isToBeReplaced(observation, pod));
+  return membership.kind === "blocked" && !isRolling
+    ? { message: membership.message, needsPerson: true }
+    : { message, needsPerson: false };
 }
 
 /**
@@ -137,7 +157,7 @@ function shortageOf(report: ObservedPod["report"]): {
   readonly ready: boolean;
 } {
   return report.kind === "answered" && report.status.state === "Assigned"
-    ? { shortage: report.status.spaceShortage ?? "", ready: report.status.ready }
+    ? { shortage: report.status.spaceShortage, ready: report.status.ready }
     : { shortage: "", ready: false };
 }
 

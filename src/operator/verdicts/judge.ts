@@ -1,6 +1,7 @@
 import { activeRestore } from "../crd/restore.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import type { MembershipDecision } from "../members/decision.ts";
+import { whyTooOld } from "../facts/old-members.ts";
+import { blockedBy, type MembershipDecision } from "../members/decision.ts";
 import { type PlanFacts, planFacts } from "../members/membership-view.ts";
 import { decideMembership } from "../members/membership.ts";
 import { type Move, planMove } from "../members/move.ts";
@@ -51,9 +52,14 @@ export function judge(
   }
   // A restore in place relies on knowing all pods of the old cluster, so none is added or removed.
   const isFrozen = activeRestore(observation.cluster) !== null;
-  const membership: MembershipDecision = isFrozen ? { kind: "idle" } : decideMembership(members);
+  const due: MembershipDecision = isFrozen ? { kind: "idle" } : decideMembership(members);
+  const tooOld = whyTooOld(observation);
+  const membership =
+    tooOld !== null && "message" in due
+      ? blockedBy("MembersTooOld", `no member is added, removed or replaced, because ${tooOld}`)
+      : due;
   const isIdle = !isFrozen && !observation.cluster.spec.paused && membership.kind === "idle";
-  const move = isIdle && mayMove ? planMove(members) : null;
+  const move = isIdle && mayMove && tooOld === null ? planMove(members) : null;
   const facts = { ...members, mayMove, isSuspensionPostponed, membership, move };
   return { ...facts, conditions: judgeConditions({ ...facts, failure: null }) };
 }

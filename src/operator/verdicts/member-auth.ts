@@ -1,7 +1,7 @@
 /**
  * The authentication mode of a cluster with a custom state machine. Each member keeps the mode on
  * its own volume, and gets it before it bootstraps or joins, so that it is never open by accident.
- * A member that belongs to a cluster but has no mode was therefore set up by an older release.
+ * A member that belongs to a cluster but has no mode therefore has a volume from before 0.5.0.
  */
 import { someNames } from "../../utils/some-names.ts";
 import { AUTH_MODES, type AuthMode } from "../crd/api-types.ts";
@@ -9,8 +9,9 @@ import { ENFORCE_AUTH_ANNOTATION, isAuthConfirmed } from "../crd/custom-machine.
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { PodObservation } from "../facts/host.ts";
 import { type AssignedPod, assignedPods } from "../members/identity.ts";
-import { isOlderCustom, runsCustomMachine } from "./spec-supported.ts";
+import { runsCustomMachine } from "./spec-supported.ts";
 import { conditionOf } from "./verdict.ts";
+import { isTooOld } from "../facts/old-members.ts";
 
 const HOSTS_NAMED_MAX = 20;
 
@@ -58,12 +59,7 @@ function findObstacle(
 ): MemberAuthPlan["obstacle"] {
   const { members, current, asked } = facts;
   const { cluster } = observation;
-  const older = members.find(({ node }) => isOlderCustom(node));
   const isStricter = AUTH_MODES.indexOf(asked) > AUTH_MODES.indexOf(current ?? "Off");
-  if (older !== undefined && asked !== "Off" && (isStricter || asked === current)) {
-    const why = `the image of ${older.pod.name} cannot authenticate the clients of a custom state machine: build it on a newer release`;
-    return { why, isLasting: true };
-  }
   if (!isStricter) {
     return null;
   }
@@ -113,7 +109,7 @@ export function silentMembers(observation: ClusterObservation): readonly string[
 export function weakestMode(observation: ClusterObservation): AuthMode | undefined {
   const recorded = observation.cluster.status?.auth?.mode;
   const modes = assignedPods(observation).flatMap(({ node }): readonly AuthMode[] =>
-    node.memberAuth !== undefined || isOlderCustom(node) ? [node.memberAuth?.mode ?? "Off"] : [],
+    node.memberAuth !== undefined || isTooOld(node) ? [node.memberAuth?.mode ?? "Off"] : [],
   );
   if (modes.length === 0) {
     return recorded;

@@ -3,11 +3,9 @@ import type { ClientCertificates, PeerMode, TlsPolicy } from "../../tls/policy.t
 /** The TLS state that one member reports. */
 export type MemberTls =
   | { readonly podName: string; readonly kind: "silent" }
-  /** The member runs a release without TLS support. */
-  | { readonly podName: string; readonly kind: "unsupported" }
   | {
       readonly podName: string;
-      readonly kind: "supported";
+      readonly kind: "answered";
       readonly policy: TlsPolicy;
       /** Why the member cannot use TLS yet, as a clause for a message, or null if it can. */
       readonly problem: string | null;
@@ -40,7 +38,7 @@ export function nextPolicy(
   const unable = firstProblem(members);
   const peers = nextPeerMode(current.peers, wanted.peers, { unable, members });
   const isClientReady = wanted.client !== "Require" || unable === null;
-  const ignorant = members.find((one) => one.kind === "supported" && !one.knowsClientAuthorities);
+  const ignorant = members.find((one) => one.kind === "answered" && !one.knowsClientAuthorities);
   const isStricter =
     STRICTNESS.indexOf(wanted.clientCertificates) > STRICTNESS.indexOf(current.clientCertificates);
   const areCertificatesReady = !isStricter || (unable === null && ignorant === undefined);
@@ -83,7 +81,7 @@ function nextPeerMode(
       return "Prefer";
     case "Prefer": {
       const isEverywhere = members.every(
-        (one) => one.kind === "supported" && one.policy.peers === "Prefer",
+        (one) => one.kind === "answered" && one.policy.peers === "Prefer",
       );
       return isEverywhere ? wanted : "Prefer";
     }
@@ -98,9 +96,6 @@ function firstProblem(members: readonly MemberTls[]): string | null {
     if (kind === "silent") {
       return `${podName} does not answer`;
     }
-    if (kind === "unsupported") {
-      return `the image of ${podName} does not support TLS: use a newer one`;
-    }
     if (member.problem !== null) {
       return `${podName} cannot use TLS yet: ${member.problem}`;
     }
@@ -114,7 +109,7 @@ function firstProblem(members: readonly MemberTls[]): string | null {
 function laggard(policy: TlsPolicy, members: readonly MemberTls[]): string | null {
   const found = members.find(
     (one) =>
-      one.kind !== "supported" ||
+      one.kind !== "answered" ||
       one.policy.client !== policy.client ||
       one.policy.clientCertificates !== policy.clientCertificates ||
       one.policy.peers !== policy.peers,
@@ -122,7 +117,7 @@ function laggard(policy: TlsPolicy, members: readonly MemberTls[]): string | nul
   if (found === undefined) {
     return null;
   }
-  return found.kind === "supported"
+  return found.kind === "answered"
     ? `${found.podName} has not switched to the new TLS mode yet`
     : firstProblem([found]);
 }

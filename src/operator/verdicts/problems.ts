@@ -46,8 +46,12 @@ export function degradedVerdict(facts: ConditionFacts): VerdictOf<"Degraded"> {
   }
   const [worst, ...others] = findProblems(facts);
   if (worst !== undefined) {
-    // A deleted claim is named beside any other problem, whose usual remedy is to delete a pod.
-    const shown = [worst, ...others.filter(({ reason }) => reason === "ClaimDeleted")];
+    // A deleted claim is named beside any other problem, whose usual remedy is to delete a pod. So
+    // are old members, because the operator does not repair those.
+    const shown = [
+      worst,
+      ...others.filter(({ reason }) => reason === "ClaimDeleted" || reason === "MembersTooOld"),
+    ];
     return yes(worst.reason, shown.map(({ message }) => message).join("; "));
   }
   // A new pod counts as restarting for a while, even if a lasting fault has hit it since.

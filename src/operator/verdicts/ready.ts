@@ -10,6 +10,7 @@ import { isRestarting } from "./restarting.ts";
 import { deletionSentence } from "./silence.ts";
 import type { Verdict } from "./transients.ts";
 import { type ConditionFacts, no, yes, type VerdictOf } from "./verdict.ts";
+import { whyStuckOnOldMembers } from "./members-too-old.ts";
 
 /**
  * The inputs of the status condition Ready: what the operator knows about the cluster, and the
@@ -37,6 +38,7 @@ export function readyVerdict(input: ReadyFacts): VerdictOf<"Ready"> {
   const { replicas } = facts.observation.cluster.spec;
   return (
     whyNoCluster(facts) ??
+    whyStuck(facts) ??
     whyNotServing(input) ??
     whyNotAsSpecified(input) ??
     whyMembersAreNotReady(facts) ??
@@ -67,6 +69,11 @@ function whyNoCluster(facts: ConditionFacts): VerdictOf<"Ready"> | null {
     default:
       return null;
   }
+}
+
+function whyStuck(facts: ConditionFacts): VerdictOf<"Ready"> | null {
+  const message = whyStuckOnOldMembers(facts);
+  return message === null ? null : no("MembersTooOld", message);
 }
 
 /**

@@ -1,27 +1,17 @@
 import { hasCustomMachine, whyUnsupported } from "../crd/custom-machine.ts";
-import type { AssignedNodeStatus } from "../admin/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import { no, type VerdictOf, yes } from "./verdict.ts";
-
-/**
- * Returns true for a member with a custom state machine whose release cannot authenticate. Such a
- * release does not report its kind of state machine, but a key-value store never has revision 0.
- */
-export function isOlderCustom(node: AssignedNodeStatus): boolean {
-  const { memberAuth, auth, ready, lastTerm = 0, revision } = node;
-  return memberAuth === undefined && auth === undefined && ready && lastTerm > 0 && revision === 0;
-}
 
 /** Returns true if the cluster runs a custom state machine. The leader's answer counts first. */
 export function runsCustomMachine(observation: ClusterObservation): boolean {
   const members = assignedPods(observation);
   const leader = leaderOf(members);
   for (const { node } of leader === null ? members : [leader, ...members]) {
-    if (node.memberAuth !== undefined || isOlderCustom(node)) {
+    if (node.memberAuth !== undefined) {
       return true;
     }
-    if (node.auth !== undefined || (node.revision ?? 0) > 0) {
+    if (node.auth !== undefined || node.revision > 0) {
       return false;
     }
   }

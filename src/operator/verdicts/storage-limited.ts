@@ -5,7 +5,7 @@ import { conditionOf, kept, no, type VerdictOf, yes } from "./verdict.ts";
 
 /**
  * Computes the status condition StorageLimited, which warns that the default storage limit only
- * applies to tenants. A cluster has it only if it has such a limit and its release reports on it.
+ * applies to tenants. A cluster has it only if it has such a limit.
  */
 export function storageLimitedVerdict(
   observation: ClusterObservation,

@@ -11,6 +11,14 @@ import { type MemberTls, type NextPolicy, nextPolicy } from "./next-policy.ts";
  */
 export const IN_FORCE = "InForce";
 
+/** A member that reports nothing about TLS counts as one without a certificate. */
+const NO_TLS = {
+  policy: INITIAL_POLICY,
+  certificate: null,
+  problem: null,
+  clientAuthorities: [] as readonly string[],
+};
+
 /**
  * Returns the initial `status.tls`, whose presence gives the cluster's nodes certificates. Returns
  * null if the status already has it, or if the nodes need no certificates. Once nodes have
@@ -110,7 +118,7 @@ function policyToBeginWith(
   }
   // A new cluster needs no gradual change from plaintext to TLS. It starts with the wanted mode, so
   // no member ever sends anything in plaintext.
-  const areAllAble = members.every((one) => one.kind === "supported" && one.problem === null);
+  const areAllAble = members.every((one) => one.kind === "answered" && one.problem === null);
   return areAllAble
     ? { ...INITIAL_POLICY, peers: wantedPolicy(cluster, INITIAL_POLICY).peers }
     : INITIAL_POLICY;
@@ -121,7 +129,7 @@ function policyToBeginWith(
  * none. Returns null if no member responds.
  */
 function found(members: readonly MemberTls[]): TlsPolicy | null {
-  const policies = members.flatMap((one) => (one.kind === "supported" ? [one.policy] : []));
+  const policies = members.flatMap((one) => (one.kind === "answered" ? [one.policy] : []));
   const isAnswered = members.some(({ kind }) => kind !== "silent");
   return (
     policies.find(({ peers }) => peers === "Require") ??
@@ -140,13 +148,10 @@ function membersOf({ pods, certificates }: ClusterObservation): readonly MemberT
       if (report.kind === "unreachable") {
         return { podName, kind: "silent" };
       }
-      const { tls } = report.status;
-      if (tls === undefined) {
-        return { podName, kind: "unsupported" };
-      }
+      const { tls = NO_TLS } = report.status;
       return {
         podName,
-        kind: "supported",
+        kind: "answered",
         policy: tls.policy,
         problem: tls.certificate === null ? (tls.problem ?? "it has no certificate yet") : null,
         knowsClientAuthorities:

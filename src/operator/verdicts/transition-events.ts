@@ -25,6 +25,7 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
   "TenantRulesApplied",
   "DeletionProtected",
   "FormatLimited",
+  "MembersTooOld",
   "BackupsScheduled",
   "CertificatesLoaded",
 ]);
@@ -33,7 +34,12 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
  * Status conditions that are a problem when True. A change to Unknown is not reported, because it
  * happens during every start and election.
  */
-const BAD_WHEN_TRUE: ReadonlySet<ConditionType> = new Set(["Degraded", "ScaleBlocked", "EvenSize"]);
+const BAD_WHEN_TRUE: ReadonlySet<ConditionType> = new Set([
+  "Degraded",
+  "ScaleBlocked",
+  "EvenSize",
+  "MembersTooOld",
+]);
 
 /**
  * The reasons for not being Ready that follow from a user's request, and therefore cause no

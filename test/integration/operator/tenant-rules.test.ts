@@ -63,13 +63,13 @@ describe("the owner's rules", () => {
     expect((await node.process.status()).lastIndex).toBe(lastIndex);
   });
 
-  it("are reported if older members refuse them, and hold up no revocation", async () => {
+  it("are reported if the members refuse them, and hold up no revocation", async () => {
     const world = await startWith("team/older", { authentication: { type: "Password" } });
     const old = world.secret("team/older");
     world.isOlder = true;
     const entry = { namespace: "team", name: "older", suspend: true, maxLimits: { watches: 5 } };
     decide(world, { tenants: [entry, { ...entry, name: "new" }] });
-    const refusal = expect.stringContaining("too old") as string;
+    const refusal = expect.stringContaining("Unknown") as string;
     expect((await world.applyRules())?.failures).toMatchObject([
       { kind: "suspend", refusal },
       { kind: "cap", refusal },

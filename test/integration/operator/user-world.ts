@@ -95,11 +95,11 @@ export class UserWorld {
   nowMs: number = START_MS;
   /** False: the node's admin port refuses every call. */
   isReachable = true;
-  /** If this is false, the node looks like a release from before RaftUsers. */
+  /** If this is false, the node has no users, as with a custom state machine. */
   supportsUsers = true;
   /** Is called before and after each user is sent to the node, and may throw. */
   aroundPut: () => void = () => undefined;
-  /** If this is true, the node lacks the calls and fields that came after the first tenants. */
+  /** If this is true, the node refuses caps and suspensions, and reports no login. */
   isOlder = false;
   host: KubernetesUsers;
   reconciler: UserReconciler;

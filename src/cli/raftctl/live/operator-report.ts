@@ -30,6 +30,7 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   TenantRulesApplied: "True",
   DeletionProtected: "True",
   FormatLimited: "True",
+  MembersTooOld: "False",
   CredentialsRotated: "True",
   BackupsScheduled: null,
 };

@@ -118,7 +118,7 @@ async function warnOfNewerBackup(
   const position =
     node.revision === 0
       ? { revision: node.appliedIndex, unit: "log index" }
-      : { revision: node.revision ?? 0 };
+      : { revision: node.revision };
   const warning = newerBackupWarning(before, backups, { podName, ...position });
   if (warning !== null) {
     terminal.note(warning);
@@ -146,11 +146,11 @@ async function confirmRaise(
   const after = answer?.status?.state === "Assigned" ? answer.status : null;
   if (after === null) {
     terminal.note(
-      `WARNING: ${podName} did not say whether it has raised the revision. Unless status shows a revision above ${(node.revision ?? 0) + LOST_REVISIONS}, restart all clients that watch or cache keys.`,
+      `WARNING: ${podName} did not say whether it has raised the revision. Unless status shows a revision above ${node.revision + LOST_REVISIONS}, restart all clients that watch or cache keys.`,
     );
     return false;
   }
-  const isRaised = (after.revision ?? 0) >= (node.revision ?? 0) + LOST_REVISIONS;
+  const isRaised = after.revision >= node.revision + LOST_REVISIONS;
   if (!isRaised) {
     terminal.note(
       keptWarning(
@@ -180,7 +180,7 @@ async function confirmIndexRaise(
 }
 
 function survivorToJson({ podName, node }: Survivor): object {
-  const { revision = 0, lastIndex = 0, lastTerm = 0 } = node;
+  const { revision, lastIndex, lastTerm } = node;
   return { podName, revision, lastIndex, lastTerm };
 }
 
@@ -205,9 +205,7 @@ function isStopped({ integrity }: AssignedNodeStatus): boolean {
 
 /** Compares two logs as a Raft election does: the later last term wins, and then the longer log. */
 function compareLogs(one: AssignedNodeStatus, other: AssignedNodeStatus): number {
-  return (
-    (one.lastTerm ?? 0) - (other.lastTerm ?? 0) || (one.lastIndex ?? 0) - (other.lastIndex ?? 0)
-  );
+  return one.lastTerm - other.lastTerm || one.lastIndex - other.lastIndex;
 }
 
 function describeSurvivors(
@@ -217,13 +215,13 @@ function describeSurvivors(
   const best = survivors[0]?.node;
   const rows = survivors.map(({ podName, node }) => [
     podName,
-    String(node.revision ?? 0),
-    String(node.lastIndex ?? 0),
-    String(node.lastTerm ?? 0),
+    String(node.revision),
+    String(node.lastIndex),
+    String(node.lastTerm),
     // Show how many log entries this member is behind the most up-to-date survivor. That number is
     // meaningless if their last log terms differ, so "older term" is shown then.
     node.lastTerm === best?.lastTerm
-      ? String((best?.lastIndex ?? 0) - (node.lastIndex ?? 0))
+      ? String((best?.lastIndex ?? 0) - node.lastIndex)
       : "older term",
   ]);
   const missing = answers

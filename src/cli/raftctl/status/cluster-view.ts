@@ -337,7 +337,7 @@ export function isHealthy({ ready, problem }: MemberView): boolean {
 
 /** Why a node refuses writes for lack of disk space; empty if it does not. */
 export function shortageOf(status: NodeStatus): string {
-  return status.state === "Assigned" ? (status.spaceShortage ?? "") : "";
+  return status.state === "Assigned" ? status.spaceShortage : "";
 }
 
 /**

@@ -80,10 +80,11 @@ describe("Status of a node", () => {
     });
   });
 
-  it("is unassigned, with its store only", async () => {
-    const status = await statusOf({ state: v1.NodeState.UNASSIGNED, storeId: "s0", version: "1" });
+  it("is unassigned, with its store and release only", async () => {
+    const own = { storeId: "s0", version: "1", formatVersionMax: 18 };
+    const status = await statusOf({ state: v1.NodeState.UNASSIGNED, ...own });
 
-    expect(status).toEqual({ state: "Unassigned", storeId: "s0", version: "1" });
+    expect(status).toEqual({ state: "Unassigned", ...own });
   });
 
   it("is assigned, with its identity and the members it knows", async () => {
@@ -135,7 +136,7 @@ describe("Status of a node", () => {
     expect(await statusOf(assigned)).toMatchObject({ joint: false, leadTransfereeId: null });
   });
 
-  it("says whether clients must be users, unless its release has none", async () => {
+  it("says whether clients must be users, unless it has none", async () => {
     const last = { atSeconds: 60, method: "KV/Put", address: "10.0.0.1:5" };
     const auth = { mode: v1.AuthMode.AUTH_MODE_ALLOW, managed: true, lastAnonymousCall: last };
 

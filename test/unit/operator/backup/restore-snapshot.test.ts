@@ -175,15 +175,14 @@ it("restores a second from a folder", async () => {
   ]);
 });
 
-it("asks the Job to raise the revision in a way that an older image accepts", async () => {
+it("asks the Job to raise the revision", async () => {
   await using world = await startRestoring();
   const restore = { raiseRevisionAbove: 0 };
   world.server.change("raftclusters", KEY.name, { spec: { bootstrap: { restore } } });
 
   await errorOf(ensure(world));
 
-  expect(jobOf(world).args).toContain("--bump-revision=1000000000");
-  expect(JSON.stringify(jobsIn(world))).toContain('"RAFTCTL_RAISE_REVISION_ABOVE","value":"0"');
+  expect(jobOf(world).args).toContain("--raise-revision-above=0");
 });
 
 it("passes the timeline on to the Job", async () => {

@@ -19,7 +19,7 @@ import { readCertificates } from "../../../../src/tls/pem.ts";
 import { MemoryCertificates } from "../../../support/memory-certificates.ts";
 import { TestCa } from "../../../support/test-certificates.ts";
 import { sampleCluster } from "../crd/sample-cluster.ts";
-import { PLAIN_HOST, PLAIN_POD } from "../../../support/plain-observation.ts";
+import { PLAIN_HOST, PLAIN_POD, PLAIN_NODE } from "../../../support/plain-observation.ts";
 
 const DAY_MS = 24 * 3600 * 1000;
 const { signal } = new AbortController();
@@ -79,7 +79,7 @@ describe("the certificates of a cluster", () => {
         },
         report: {
           kind: "answered",
-          status: { state: "Unassigned", storeId: "s", version: "1", tls: known },
+          status: { state: "Unassigned", storeId: "s", ...PLAIN_NODE, tls: known },
         },
       };
     }),
@@ -230,16 +230,6 @@ describe("the certificates of a cluster", () => {
       expect(store.files?.trusted).not.toContain(known);
       expect(chainProblem(store.files?.certificate, known)).toBeNull();
     }
-  });
-
-  it("get a new CA at once if the CA is deleted and the members cannot rotate", async () => {
-    await settle();
-    const known = store.files?.trusted;
-
-    store.authority = null;
-    await settle();
-
-    expect(chainProblem(store.files?.certificate, known)).toContain("but not the key");
   });
 
   it("admit a user for 730 days whose CA is renewed right after it has signed", async () => {

@@ -59,13 +59,10 @@ describe("whether clients must be users", () => {
   it("comes with default limits, which end when the spec has none", async () => {
     const none = { storageBytes: 0, watches: 0, callsPerSecond: 0 };
     const defaultLimits = { storage: "1.5Ki", watches: 7 };
+    await declare({ mode: "Require" });
+    world.authProblem = "the volume is full";
     await declare({ mode: "Require", defaultLimits });
-    expect(world.message("Authenticated")).toContain("does not support limits");
-
-    world.auth = { ...world.auth!, defaultLimits: none };
-    world.authProblem = "a member is too old";
-    await settle(world);
-    expect(world.message("Authenticated")).toMatch(/^spec.auth.defaultLimits .*too old/);
+    expect(world.message("Authenticated")).toMatch(/^spec.auth.defaultLimits .*is full/);
 
     world.authProblem = null;
     await settle(world);
@@ -121,18 +118,6 @@ describe("whether clients must be users", () => {
     called(startMs + 5 * MINUTE_MS, "10.0.0.8:5000");
     await settle(world);
     expect(world.current().status?.auth?.lastAnonymousCall?.address).toBe("10.0.0.8:5000");
-  });
-
-  it("waits for members of an older release, and says why", async () => {
-    world.auth = null;
-    await declare({ mode: "Require" });
-
-    expect(told()).toEqual([]);
-    expect(world.condition("Authenticated")).toBe("False/Changing");
-    expect(world.message("Authenticated")).toContain(
-      "the release of demo-0 does not support users",
-    );
-    expect(world.condition("Ready")).toBe("True/MembersReady");
   });
 
   it("stays if the cluster refuses, while everything else goes on", async () => {

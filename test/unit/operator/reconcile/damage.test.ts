@@ -20,7 +20,6 @@ const MINUTE_MS = 60_000;
 
 async function start(replicas: number): Promise<FakeWorld> {
   const world = await startCluster(replicas);
-  world.hasChecks = true;
   await settle(world);
   return world;
 }
@@ -178,15 +177,6 @@ describe("a member with permanent damage", () => {
     ["it has diverged itself", (world) => void world.diverged.add(1), "has diverged", "True"],
     ["members differ", (world) => differ(world, { 1: "aa", 3: "bb" }), "different states", "True"],
     ["volumes are retained", (world) => world.setField(RETAIN), "whenScaled is Retain", "True"],
-    [
-      "another member's release cannot scrub",
-      (world) => {
-        world.amendStatus = ({ integrity, ...status }, ordinal) =>
-          ordinal === 2 || integrity === undefined ? status : { ...status, integrity };
-      },
-      "cannot scrub",
-      "True",
-    ],
     [
       "it has committed more than the leader",
       (world) => {

@@ -27,12 +27,18 @@ function clusterOfThree(damage: (world: FakeWorld) => void): () => Promise<FakeW
 function withDamage(kind: NodeDamage["kind"]): () => Promise<FakeWorld> {
   return clusterOfThree((world) => {
     const details = { description: "", values: 0, keys: [], foundAtSeconds: 1, stopped: false };
-    world.hasChecks = true;
     world.changeIntegrity(2, { damage: { kind, ...details } });
   });
 }
 
 const CASES: Readonly<Record<DegradedReason, Case>> = {
+  MembersTooOld: {
+    arrange: clusterOfThree((world) => {
+      world.amendStatus = (status) => ({ ...status, formatVersionMax: 18 });
+    }),
+    stalled: "False",
+    isReady: true,
+  },
   IdentityMismatch: {
     arrange: () => {
       const world = new FakeWorld();
@@ -84,7 +90,10 @@ const CASES: Readonly<Record<DegradedReason, Case>> = {
   },
   AuthNotEnforced: {
     arrange: clusterOfThree((world) => {
-      world.amendStatus = (status) => ({ ...status, lastTerm: 1, revision: 0 });
+      world.amendStatus = (status) => ({
+        ...status,
+        memberAuth: { mode: null, lastAnonymousCall: null, anonymousHosts: [] },
+      });
       world.setField({ auth: { mode: "Require" } });
     }),
     stalled: "False",

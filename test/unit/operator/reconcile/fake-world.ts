@@ -16,7 +16,7 @@ import type {
   StatusCallOptions,
   TransferLeadershipCall,
 } from "../../../../src/operator/admin/admin-client.ts";
-import type { UserLimits } from "../../../../src/operator/crd/user-limits.ts";
+import { toUserLimits, type UserLimits } from "../../../../src/operator/crd/user-limits.ts";
 import type { NodeIntegrity } from "../../../../src/operator/admin/node-integrity.ts";
 import type { NodeAuth } from "../../../../src/operator/admin/node-auth.ts";
 import { FINALIZER, isSuspended } from "../../../../src/operator/crd/api-types.ts";
@@ -47,6 +47,8 @@ import {
   PLAIN_POD,
   PLAIN_VOLUME,
   PLAIN_WORKLOAD,
+  PLAIN_MEMBER,
+  PLAIN_NODE,
 } from "../../../support/plain-observation.ts";
 
 /** As of a pod of a StatefulSet: its ordinal can be read from it. */
@@ -111,7 +113,10 @@ export class FakeWorld implements Host, AdminApi {
   supportsFirstOrdinal = true;
   readonly rafts: Map<string, FakeRaft> = new Map();
   readonly volumes: Map<number, FakeVolume> = new Map();
-  readonly pods: Map<number, { uid: string; terminating: boolean; upToDate: boolean }> = new Map();
+  readonly pods: Map<
+    number,
+    { uid: string; terminating: boolean; upToDate: boolean; image?: string | undefined }
+  > = new Map();
   /** Ordinals whose pods do not answer. */
   readonly silent: Set<number> = new Set();
   /** Ordinals whose machines are cut off, while their pods still count as ready. */
@@ -141,8 +146,8 @@ export class FakeWorld implements Host, AdminApi {
   readonly diverged: Set<number> = new Set();
   /** By store: what its node reports of its data, where that differs from a sound volume. */
   readonly integrity: Map<string, Partial<NodeIntegrity>> = new Map();
-  /** False for nodes of a release that has no checks. */
-  hasChecks = false;
+  /** Whether the other members refuse the node of this ordinal, which then has no leader. */
+  isRefused: (ordinal: number) => boolean = () => false;
   /** Changes what the node of an ordinal reports. */
   amendStatus: (status: AssignedNodeStatus, ordinal: number) => AssignedNodeStatus = (status) =>
     status;
@@ -160,8 +165,8 @@ export class FakeWorld implements Host, AdminApi {
       Pick<VolumeObservation, "growthProblem" | "growsWithNextPod">
     >
   > = new Map();
-  /** What the nodes say of users; null: their release has none. */
-  auth: (Omit<NodeAuth, "lastAnonymousCall"> & Partial<NodeAuth>) | null = null;
+  /** What the nodes say of users; null: they have none. */
+  auth: (Pick<NodeAuth, "mode" | "isManaged"> & Partial<NodeAuth>) | null = null;
   /** Why the nodes refuse another mode. */
   authProblem: string | null = null;
   failResize: HostError | null = null;
@@ -305,7 +310,11 @@ export class FakeWorld implements Host, AdminApi {
       const pod = this.pods.get(ordinal);
       if (storeId === member.storeId && identity?.nodeId === member.nodeId) {
         const isStopped = this.integrity.get(storeId)?.damage?.stopped === true;
-        const isCut = this.starting.has(ordinal) || this.cutOff.has(ordinal) || isStopped;
+        const isCut =
+          this.starting.has(ordinal) ||
+          this.cutOff.has(ordinal) ||
+          isStopped ||
+          this.isRefused(ordinal);
         return pod?.terminating === false && !isCut ? ordinal : null;
       }
     }
@@ -831,7 +840,7 @@ export class FakeWorld implements Host, AdminApi {
 
   #statusOf({ storeId, identity }: FakeVolume): NodeStatus {
     if (identity === null) {
-      return { state: "Unassigned", storeId, version: "0.1.0" };
+      return { state: "Unassigned", storeId, ...PLAIN_NODE };
     }
     const raft = this.raft(identity.clusterId);
     this.#settle(raft);
@@ -841,18 +850,20 @@ export class FakeWorld implements Host, AdminApi {
       raft.members.get(identity.nodeId)?.storeId === storeId && integrity.damage?.stopped !== true;
     const leads = isMember && raft.leaderId === identity.nodeId;
     const reason = this.notReadyReasons.get(identity.nodeId);
+    const isRefused = [...this.volumes].some(
+      ([at, volume]) => volume.storeId === storeId && this.isRefused(at),
+    );
+    const leaderId = isMember && !isRefused ? raft.leaderId : null;
     const ready =
-      reason === undefined &&
-      isMember &&
-      raft.leaderId !== null &&
-      integrity.damage?.kind !== "Permanent";
+      reason === undefined && leaderId !== null && integrity.damage?.kind !== "Permanent";
     return {
+      ...PLAIN_MEMBER,
       state: "Assigned",
       stopping: false,
       storeId,
       ...identity,
       leading: leads,
-      leaderId: isMember ? raft.leaderId : null,
+      leaderId,
       term: isMember ? (raft.termOf?.(identity.nodeId) ?? raft.term) : 0,
       commitIndex: isMember ? raft.commitIndex : 0,
       appliedIndex: isMember ? raft.commitIndex : 0,
@@ -868,9 +879,12 @@ export class FakeWorld implements Host, AdminApi {
       ...(this.#historyBounds === undefined
         ? {}
         : { historyBounds: this.#historyBounds as HistoryBounds }),
-      version: "0.1.0",
-      ...(this.hasChecks ? { integrity } : {}),
-      ...(this.auth === null ? {} : { auth: { lastAnonymousCall: null, ...this.auth } }),
+      integrity,
+      ...(this.auth === null
+        ? {}
+        : {
+            auth: { lastAnonymousCall: null, defaultLimits: toUserLimits(undefined), ...this.auth },
+          }),
     };
   }
 
@@ -944,7 +958,12 @@ export class FakeWorld implements Host, AdminApi {
         this.addVolume(ordinal);
       }
       if (!this.pods.has(ordinal) && !this.unmade.has(ordinal)) {
-        this.pods.set(ordinal, { uid: this.#uid("pod"), terminating: false, upToDate: true });
+        this.pods.set(ordinal, {
+          uid: this.#uid("pod"),
+          terminating: false,
+          upToDate: true,
+          image: this.workload?.image,
+        });
         this.#place(ordinal);
       }
     }

@@ -70,7 +70,6 @@ describe("a requested replacement", () => {
     ["it has diverged", (world) => world.diverged.add(1), "has diverged"],
     ["the cluster is paused", (world) => world.setField({ paused: true }), "spec.paused"],
     ["a scrub fails", (world) => (world.scrubsPass = false), "did not pass"],
-    ["the others cannot scrub", (world) => (world.hasChecks = false), "--accept-data-loss"],
   ])("deletes nothing if %s", async (_what, cause, message) => {
     const world = await start();
     cause(world);

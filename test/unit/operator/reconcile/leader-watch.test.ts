@@ -12,12 +12,14 @@ import {
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { KEY as WORLD_KEY } from "./fake-world.ts";
 import { makeReconciler, SIGNAL, startCluster } from "./scaling-world.ts";
+import { PLAIN_MEMBER, PLAIN_NODE } from "../../../support/plain-observation.ts";
 
 const KEY = { namespace: "default", name: "demo" };
 const TARGET = { address: "10.0.0.1:2382", token: "t" };
 
 function leaderStatus(active: readonly boolean[], term = 1): AssignedNodeStatus {
   return {
+    ...PLAIN_MEMBER,
     state: "Assigned",
     stopping: false,
     storeId: "s1",
@@ -44,7 +46,6 @@ function leaderStatus(active: readonly boolean[], term = 1): AssignedNodeStatus 
     leadTransfereeId: null,
     ready: true,
     notReadyReason: "",
-    version: "1",
   };
 }
 
@@ -117,7 +118,7 @@ describe("the watch over leaders", () => {
 
   it("tells once of a leader that is silent, leads no more or misses a member", async () => {
     const follower = { ...well, leading: false };
-    const unassigned = { state: "Unassigned", storeId: "s", version: "1" } as const;
+    const unassigned = { state: "Unassigned", storeId: "s", ...PLAIN_NODE } as const;
 
     for (const answer of [null, unassigned, follower, forgotten, leaderStatus([true], 2)]) {
       expect(await newsAfter([well, answer], 4_000)).toBe(1);

@@ -15,8 +15,6 @@ import { look, scale, settle } from "./scaling-world.ts";
 /** A world whose nodes run a custom state machine, and keep their modes on their volumes. */
 class CustomWorld extends FakeWorld {
   readonly stored = new Map<string, AuthMode | null>();
-  /** The ordinals of the pods whose release cannot authenticate. */
-  older: readonly number[] = [];
   anonymousHosts: readonly string[] = [];
   canStore = true;
   /** The mode that each node had when it bootstrapped or joined. */
@@ -26,17 +24,11 @@ class CustomWorld extends FakeWorld {
     const status = await super.status(target);
     const { anonymousHosts } = this;
     const mode = this.stored.get(status.storeId) ?? null;
-    return {
-      ...status,
-      ...(status.state === "Assigned" ? { lastTerm: 1, revision: 0 } : {}),
-      ...(this.older.includes(Number(target.address))
-        ? {}
-        : { memberAuth: { mode, anonymousHosts, lastAnonymousCall: null } }),
-    };
+    return { ...status, memberAuth: { mode, anonymousHosts, lastAnonymousCall: null } };
   }
 
   override async setAuthMode({ address }: AdminTarget, call: SetAuthModeCall): Promise<void> {
-    expect([call.forMember, this.older.includes(Number(address))]).toEqual([true, false]);
+    expect(call.forMember).toBe(true);
     if (!this.canStore) {
       throw new AdminError("the disk is full", { code: "REFUSED", address, grpcCode: 9 });
     }
@@ -73,17 +65,18 @@ class CustomWorld extends FakeWorld {
 const REQUIRE = { auth: { mode: "Require" } } as const;
 const ALL_REQUIRE = ["Require", "Require", "Require"];
 
-async function start(spec: Partial<RaftClusterSpec>, older: readonly number[] = []) {
+async function start(spec: Partial<RaftClusterSpec>) {
   const world = new CustomWorld(makeSpec({ replicas: 3, ...spec }));
-  world.older = older;
   await settle(world);
   return world;
 }
 
-/** Returns a cluster that an older release has left open, with the new image on all members. */
+/** Returns a cluster whose volumes and status have no mode, as releases before 0.5.0 left them. */
 async function upgraded(): Promise<CustomWorld> {
-  const world = await start(REQUIRE, [0, 1, 2]);
-  world.older = [];
+  const world = await start(REQUIRE);
+  const { auth: _none, ...status } = world.current().status ?? {};
+  world.setStatus(status);
+  world.stored.clear();
   await settle(world);
   return world;
 }
@@ -136,15 +129,11 @@ describe("the authentication mode of a custom state machine", () => {
 });
 
 describe("a cluster that was open in spite of Require", () => {
-  it("stays open and Degraded through the upgrade, until its owner confirms", async () => {
-    const world = await start(REQUIRE, [0, 1, 2]);
-    expect(world.condition("Degraded")).toBe("True/AuthNotEnforced");
-    expect(world.message("Degraded")).toContain("cannot authenticate");
+  it("stays open and Degraded until its owner confirms", async () => {
+    const world = await upgraded();
     world.anonymousHosts = ["10.0.0.7"];
-    for (const older of [[0, 1], [0], []]) {
-      world.older = older;
-      await settle(world);
-    }
+    await settle(world);
+    expect(world.condition("Degraded")).toBe("True/AuthNotEnforced");
     expect(world.modes).toEqual([null, null, null]);
     expect(world.message("Degraded")).toMatch(/kubectl annotate raft demo .*from 10\.0\.0\.7$/);
     expect(world.condition("Ready")).toBe("True/MembersReady");
@@ -168,16 +157,6 @@ describe("a cluster that was open in spite of Require", () => {
     expect(world.modes).toEqual([null, null, null, null]);
   });
 
-  it("waits for the last image even if it is confirmed early", async () => {
-    const world = await start(REQUIRE, [0, 1, 2]);
-    world.older = [0];
-    await world.annotate({ [ENFORCE_AUTH_ANNOTATION]: "true" });
-    expect(world.modes).toEqual([null, null, null]);
-    world.older = [];
-    await settle(world);
-    expect(world.modes).toEqual(ALL_REQUIRE);
-  });
-
   it("can also go through Allow", async () => {
     const world = await upgraded();
     await world.declare("Allow");
@@ -188,9 +167,9 @@ describe("a cluster that was open in spite of Require", () => {
 });
 
 describe("fields that only the key-value store has", () => {
-  it.each([[[]], [[0, 1, 2]]])("are named, and stop nothing (older pods: %j)", async (older) => {
+  it("are named, and stop nothing", async () => {
     const spec = { compaction: { maxRevisions: 1000 }, auth: { defaultLimits: { watches: 5 } } };
-    const world = await start(spec, older);
+    const world = await start(spec);
     expect(world.condition("SpecSupported")).toBe("False/KeyValueOnly");
     expect(world.message("SpecSupported")).toContain(
       "spec.compaction.maxRevisions, spec.auth.defaultLimits",

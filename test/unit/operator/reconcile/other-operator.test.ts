@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { KEY, type FakeWorld } from "./fake-world.ts";
+import { KEY } from "./fake-world.ts";
 import { makeReconciler, reasons, SIGNAL, startCluster } from "./scaling-world.ts";
 
 const START_MS = 1_000_000;
@@ -58,37 +58,6 @@ describe("an operator with a name", () => {
     expect(world.current().status?.operator?.name).toBe("b/operator");
   });
 
-  /** As an operator does that knows no such field. */
-  function replaceStatus(world: FakeWorld): void {
-    const { status, ...cluster } = world.current();
-    const { operator: _unknown, ...known } = status ?? {};
-    world.cluster = { ...cluster, status: known };
-  }
-
-  it("leaves what an operator of an older release works on, and tries again later", async () => {
-    const world = await startCluster(1);
-    let nowMs = START_MS;
-    const reconciler = makeReconciler(world, { name: "a/operator", nowMs: () => nowMs });
-    await reconciler.reconcile(KEY, SIGNAL);
-    await reconciler.reconcile(KEY, SIGNAL);
-    world.events.length = 0;
-    replaceStatus(world);
-    world.setReplicas(3);
-    const { changes } = world;
-
-    for (; nowMs < START_MS + 179_000; nowMs += 60_000) {
-      expect(await reconciler.reconcile(KEY, SIGNAL)).toEqual({ requeueAfterMs: 60_000 });
-    }
-    expect(world.changes).toBe(changes);
-    expect(reasons(world)).toEqual(["OtherOperator"]);
-    expect(world.events[0]?.message).toContain("older release");
-    expect(reconciler.leftToOthers).toBe(1);
-
-    await reconciler.reconcile(KEY, SIGNAL);
-    expect(reconciler.leftToOthers).toBe(0);
-    expect(world.current().status?.operator?.name).toBe("a/operator");
-  });
-
   it.each([undefined, {}])("works on where the status was wiped to %j", async (status) => {
     const world = await startCluster(1);
     const reconciler = makeReconciler(world, { name: "a/operator" });
@@ -101,17 +70,5 @@ describe("an operator with a name", () => {
 
     expect(reconciler.leftToOthers).toBe(0);
     expect(world.current().status?.operator?.name).toBe("a/operator");
-  });
-
-  it("works on where the definition is too old to have its name", async () => {
-    const world = await startCluster(1);
-    const reconciler = makeReconciler(world, { name: "a/operator" });
-    for (let look = 0; look < 3; look += 1) {
-      replaceStatus(world);
-      await reconciler.reconcile(KEY, SIGNAL);
-    }
-
-    expect(reconciler.leftToOthers).toBe(0);
-    expect(reasons(world)).not.toContain("OtherOperator");
   });
 });

@@ -23,6 +23,8 @@ import {
   PLAIN_POD,
   PLAIN_VOLUME,
   PLAIN_WORKLOAD,
+  PLAIN_MEMBER,
+  PLAIN_NODE,
 } from "../../../support/plain-observation.ts";
 
 const CONTEXT: PlanContext = {
@@ -35,11 +37,12 @@ const CONTEXT: PlanContext = {
 const SILENT: NodeReport = { kind: "unreachable", reason: "its admin port does not answer" };
 
 function unassigned(storeId: string): NodeReport {
-  return { kind: "answered", status: { state: "Unassigned", storeId, version: "1" } };
+  return { kind: "answered", status: { state: "Unassigned", storeId, ...PLAIN_NODE } };
 }
 
 function assigned(changes: Partial<AssignedNodeStatus> = {}): NodeReport {
   const status: NodeStatus = {
+    ...PLAIN_MEMBER,
     state: "Assigned",
     stopping: false,
     storeId: "s0",
@@ -68,7 +71,6 @@ function assigned(changes: Partial<AssignedNodeStatus> = {}): NodeReport {
     leadTransfereeId: null,
     ready: true,
     notReadyReason: "",
-    version: "1",
     ...changes,
   };
   return { kind: "answered", status };

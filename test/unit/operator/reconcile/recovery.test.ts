@@ -1,6 +1,4 @@
 import { describe, expect, it, vi } from "vitest";
-import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
-import { AdminError } from "../../../../src/operator/admin/admin-client.ts";
 import { rangeOf } from "../../../../src/operator/members/ordinals.ts";
 import { sized } from "../../../support/test-size.ts";
 import { FakeWorld, makeSpec } from "./fake-world.ts";
@@ -517,18 +515,6 @@ describe("a quorum that returns while the call to recover is on its way", () => 
 
     expectRecovered(world, old);
     expect(world.current().status?.clusterID).not.toBe(first);
-  });
-
-  it("goes on with a survivor of a release that cannot give up a recovery", async () => {
-    const { world, old } = await callLate();
-    const detail = { code: "REFUSED", address: "1", grpcCode: RPC_CODE.UNIMPLEMENTED } as const;
-    world.giveUpRecovery = () => Promise.reject(new AdminError("no such method", detail));
-    world.starting.clear();
-
-    await settle(world);
-
-    expectReady(world, [0, 1, 2]);
-    expect(world.current().status?.clusterID).toBe(old);
   });
 });
 

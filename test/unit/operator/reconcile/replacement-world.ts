@@ -42,7 +42,6 @@ export class ReplacementWorld extends FakeWorld {
 
   static async start(spec: Partial<RaftClusterSpec>): Promise<ReplacementWorld> {
     const world = new ReplacementWorld(makeSpec({ replicas: 3, ...spec }));
-    world.hasChecks = true;
     await settle(world);
     return world;
   }

@@ -1,6 +1,6 @@
-import { assert, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { raft } from "../../../../src/gen/proto.js";
-import { outcomeOf } from "../../../../src/operator/backup/job-outcome.ts";
+import { toUserLimits } from "../../../../src/operator/crd/user-limits.ts";
 import {
   type RaftCluster,
   RECOVER_FROM,
@@ -21,7 +21,7 @@ import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { type FakeWorld, KEY } from "./fake-world.ts";
 import { ReplacementWorld } from "./replacement-world.ts";
 import { Killed, settle, SIGNAL, startCluster, voterOrdinals } from "./scaling-world.ts";
-import type { Pod } from "../../../../src/operator/kube-runtime/kube-types.ts";
+import { PLAIN_NODE } from "../../../support/plain-observation.ts";
 
 const REPORT = {
   backupRevision: 5,
@@ -321,47 +321,33 @@ describe("a restore in place", () => {
     scene.expectRestored([3, 4, 5]);
   });
 
-  it("is refused if the new pod has an older image, which would not hold clients", async () => {
+  it("is refused if the new pod does not find the backup on its volume", async () => {
     const scene = await Scene.start();
     const { world } = scene;
     const status = world.status.bind(world);
     world.status = async (target, told) => {
       const node = await status(target, told);
-      const { storeId, version } = node;
-      return node.state === "Unassigned" ? { state: "Unassigned", storeId, version } : node;
+      const { storeId } = node;
+      return node.state === "Unassigned" ? { state: "Unassigned", storeId, ...PLAIN_NODE } : node;
     };
 
     await scene.ask();
 
     scene.expectUnchanged(
       "Failed",
-      "demo-3 cannot begin a cluster with the backup: its image is too old",
+      "demo-3 cannot begin a cluster with the backup: its volume has lost the data",
     );
   });
 
-  it("is refused with the remedy if the Job has an older image", async () => {
+  it("is refused for members that are too old, with the way to upgrade", async () => {
     const scene = await Scene.start();
-    const terminated = { exitCode: 64, message: "raftctl: unknown option --in-place\n" };
-    const metadata = { name: "job", uid: "job", resourceVersion: "1" };
-    const job = {
-      apiVersion: "batch/v1",
-      kind: "Job",
-      metadata,
-      status: { conditions: [{ type: "Failed", status: "True" }] },
-    };
-    const pod = {
-      apiVersion: "v1",
-      kind: "Pod",
-      metadata: { ...metadata, ownerReferences: [{ uid: "job" }] },
-      status: { containerStatuses: [{ name: "node", state: { terminated } }] },
-    };
-    const outcome = outcomeOf(job, [pod as unknown as Pod]);
-    assert(outcome.kind === "failed");
-    scene.outcome = outcome;
+    scene.world.amendStatus = (status) => ({ ...status, version: "0.6.0", formatVersionMax: 18 });
 
     await scene.ask();
 
-    scene.expectUnchanged("Failed", "image is too old for this setting, so set spec.image");
+    expect(scene.restore?.phase).toBe("Failed");
+    expect(scene.restore?.message).toMatch(/^nothing was changed: .*demo-2 runs 0.6.0: to upgrade/);
+    expect([...scene.world.volumes.keys()]).toEqual([0, 1, 2]);
   });
 
   it("waits for the archive before it abandons the old cluster", async () => {
@@ -399,7 +385,12 @@ describe("a restore in place", () => {
     const report = (mode: "Off" | "Require"): void => {
       scene.world.amendStatus = (status) => ({
         ...status,
-        auth: { mode, isManaged: false, lastAnonymousCall: null },
+        auth: {
+          mode,
+          isManaged: false,
+          lastAnonymousCall: null,
+          defaultLimits: toUserLimits(undefined),
+        },
       });
     };
     scene.outcome = { kind: "complete", report: { ...REPORT, authMode: "Off" } };
@@ -637,18 +628,14 @@ describe("the users and fences in a restore in place", () => {
     ]);
   });
 
-  it("are reported as unread without members, and as unsupported with an older image", async () => {
-    const [lost, older] = [await Scene.start(), await Scene.start()];
+  it("are reported as unread without members", async () => {
+    const lost = await Scene.start();
     withAccess(lost);
     [0, 1, 2].forEach((ordinal) => lost.world.loseVolume(ordinal));
 
     await lost.ask();
-    await older.ask();
 
-    expect([lost.restore?.access, older.restore?.access]).toEqual([
-      { state: "NotRead" },
-      { state: "NotSupported" },
-    ]);
+    expect(lost.restore?.access).toEqual({ state: "NotRead" });
   });
 
   it("end with a warning about each RaftUser that the new cluster has refused", async () => {

@@ -26,7 +26,6 @@ class ZonalWorld extends ReplacementWorld {
 
   static async inZones(replicas: number): Promise<ZonalWorld> {
     const world = new ZonalWorld(makeSpec({ replicas }));
-    world.hasChecks = true;
     world.created = (ordinal) => world.#schedule(ordinal);
     await settle(world);
     return world;

@@ -21,7 +21,7 @@ import { INITIAL_POLICY } from "../../../../src/tls/policy.ts";
 import { tokenId } from "../../../../src/utils/accepted-tokens.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { MemoryCertificates } from "../../../support/memory-certificates.ts";
-import { PLAIN_HOST, PLAIN_POD } from "../../../support/plain-observation.ts";
+import { PLAIN_HOST, PLAIN_POD, PLAIN_NODE } from "../../../support/plain-observation.ts";
 import { sampleCluster } from "../crd/sample-cluster.ts";
 
 /** What a client or a member presents, and what it trusts. */
@@ -34,7 +34,7 @@ export interface Caller {
 interface Member {
   tokens: StoredTokens;
   files: StoredCertificates;
-  state: "running" | "unreachable" | "older release";
+  state: "running" | "unreachable" | "too old";
   terminating?: boolean;
   outdatedStreams?: number;
 }
@@ -241,9 +241,12 @@ function observe(
     distrustedConnections: 0,
     ...(outdatedStreams && { outdatedStreams }),
   };
-  const status = { state: "Unassigned", storeId: name, version: "test", tls } as const;
+  const status = { state: "Unassigned", storeId: name, ...PLAIN_NODE, tls, credentials } as const;
   return {
     pod,
-    report: { kind: "answered", status: state === "running" ? { ...status, credentials } : status },
+    report: {
+      kind: "answered",
+      status: state === "running" ? status : { ...status, version: "0.6.0", formatVersionMax: 18 },
+    },
   };
 }

@@ -152,14 +152,44 @@ describe("a rotation", () => {
     expect(await rotate("admin-token")).toContain("all running members refuse");
   });
 
-  it("changes nothing while a member runs an older release", async () => {
+  it("changes nothing while a member is too old", async () => {
     const before = [world.tokens, world.certificates.files];
-    world.members[2]!.state = "older release";
+    world.members[2]!.state = "too old";
     world.ask(null, "all");
 
     expect(await world.settle()).toBe("Failed");
-    expect(world.message).toContain("demo-2 runs a release that cannot rotate");
+    expect(world.message).toContain("demo-2 runs 0.6.0");
     expect([world.tokens, world.certificates.files]).toEqual(before);
+  });
+
+  it("waits for an upgrade once clients know of it, and still renews certificates", async () => {
+    world.ask(null, "all");
+    expect(await world.settle()).toBe("WaitingForClients");
+    world.members[2]!.state = "too old";
+    world.ask("continue");
+    const before = world.certificates.files?.certificate;
+    world.nowMs += 80 * DAY_MS;
+
+    expect(await world.settle()).toBe("WaitingForClients");
+    expect(world.message).toContain("waiting for an upgrade");
+    expect(world.certificates.files?.certificate).not.toBe(before);
+    expect(world.refusals(world.newClient())).toEqual([]);
+
+    world.members[2]!.state = "running";
+    expect(await world.settle()).toBe("Complete");
+  });
+
+  it("keeps the certificates of a lost CA in force until the members are upgraded", async () => {
+    const client = world.newClient();
+    world.members[2]!.state = "too old";
+    world.certificates.authority = null;
+
+    expect(await world.settle()).toBe("Trusting");
+    expect(credentialsRotatedVerdict(world.cluster)?.reason).toBe("CaReplaced");
+    expect(world.refusals(client)).toEqual([]);
+
+    world.members[2]!.state = "running";
+    expect(await world.settle()).toBe("WaitingForClients");
   });
 
   it("can be cancelled without harm, and the next one revokes the credentials of both", async () => {

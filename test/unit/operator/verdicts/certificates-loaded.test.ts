@@ -9,6 +9,7 @@ import { INITIAL_POLICY } from "../../../../src/tls/policy.ts";
 import { authority, leafOf } from "../cluster-certificates/pairs.ts";
 import { sampleCluster } from "../crd/sample-cluster.ts";
 import { observe, startCluster } from "../reconcile/scaling-world.ts";
+import { PLAIN_NODE } from "../../../support/plain-observation.ts";
 
 const ca = await authority();
 const certificates = credentialsOf({
@@ -39,7 +40,7 @@ function judge(
     const status = {
       state: "Unassigned",
       storeId: "s",
-      version: "1",
+      ...PLAIN_NODE,
       tls: { ...LOADED, ...own },
     } as const;
     return {

@@ -19,7 +19,7 @@ function member(podName: string): Member {
 
 function report({ podName, policy, hasCertificate, knowsClientAuthorities }: Member): MemberTls {
   const problem = hasCertificate ? null : "it has no certificate yet";
-  return { podName, kind: "supported", policy, problem, knowsClientAuthorities };
+  return { podName, kind: "answered", policy, problem, knowsClientAuthorities };
 }
 
 /** Whether a member in one mode reaches one in the other. */
@@ -71,17 +71,5 @@ describe("the policy of a running cluster", () => {
       waitingFor: "a-0 has not loaded the client CAs yet",
     });
     expect(nextPolicy(wanted, wanted, members.map(report)).policy).toEqual(wanted);
-  });
-
-  it("changes nothing for a member whose image has no TLS, and says what to do", () => {
-    const members: readonly MemberTls[] = [
-      report(member("a-0")),
-      { podName: "a-1", kind: "unsupported" },
-    ];
-
-    expect(nextPolicy(OPEN, STRICT, members)).toEqual({
-      policy: OPEN,
-      waitingFor: "the image of a-1 does not support TLS: use a newer one",
-    });
   });
 });

@@ -9,7 +9,12 @@ import {
 } from "../../../../src/operator/verdicts/tls-record.ts";
 import { INITIAL_POLICY, type PeerMode } from "../../../../src/tls/policy.ts";
 import { sampleCluster } from "../crd/sample-cluster.ts";
-import { PLAIN_HOST, PLAIN_POD, PLAIN_WORKLOAD } from "../../../support/plain-observation.ts";
+import {
+  PLAIN_HOST,
+  PLAIN_POD,
+  PLAIN_WORKLOAD,
+  PLAIN_NODE,
+} from "../../../support/plain-observation.ts";
 
 const WORKLOAD = { ...PLAIN_WORKLOAD, size: 3, image: "x", upToDate: true };
 
@@ -43,7 +48,7 @@ function podOf(says: Says, ordinal: number): ObservedPod {
     trustsIntermediates: true,
     problem: null,
   };
-  const status = { state: "Unassigned", storeId: "s", version: "1" } as const;
+  const status = { state: "Unassigned", storeId: "s", ...PLAIN_NODE } as const;
   return {
     pod,
     report: { kind: "answered", status: says === "no TLS" ? status : { ...status, tls } },

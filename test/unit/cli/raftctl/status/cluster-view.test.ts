@@ -11,6 +11,7 @@ import type {
   NodeMember,
 } from "../../../../../src/operator/admin/admin-client.ts";
 import type { RaftCluster } from "../../../../../src/operator/crd/api-types.ts";
+import { PLAIN_MEMBER, PLAIN_NODE } from "../../../../support/plain-observation.ts";
 
 function book(nodeId: number, given: Partial<NodeMember> = {}): NodeMember {
   return {
@@ -27,6 +28,7 @@ function book(nodeId: number, given: Partial<NodeMember> = {}): NodeMember {
 
 function assigned(nodeId: number, given: Partial<AssignedNodeStatus> = {}): NodeAnswer {
   return answer(nodeId, {
+    ...PLAIN_MEMBER,
     state: "Assigned",
     stopping: false,
     storeId: "s",
@@ -45,7 +47,6 @@ function assigned(nodeId: number, given: Partial<AssignedNodeStatus> = {}): Node
     leadTransfereeId: null,
     ready: true,
     notReadyReason: "",
-    version: "0.1.0",
     ...given,
   });
 }
@@ -190,7 +191,7 @@ describe("one picture of what the nodes say", () => {
   });
 
   it("names a node that has no identity", () => {
-    const unassigned = answer(1, { state: "Unassigned", storeId: "s", version: "v" });
+    const unassigned = answer(1, { state: "Unassigned", storeId: "s", ...PLAIN_NODE });
 
     expect(viewOfAnswers("demo", [unassigned], null).members[0]).toMatchObject({
       nodeId: null,
