@@ -31,12 +31,19 @@ export function explainClosure(
   return reasons.map((reason) => `${CAUSES[reason]}: ${remedies[reason]}`);
 }
 
-/** Reads the reasons in a tenant's status. Those that only a later release knows are left out. */
+/**
+ * Reads the reasons in a tenant's status. Members before 0.7.0 send only `closedAs`, and the
+ * operator must still see whether a tenant is suspended while their cluster waits for its upgrade.
+ */
 export function reportedReasons(status: {
   readonly closedReasons?: readonly string[] | null;
   readonly closedAs?: string | null;
 }): readonly ClosedReason[] {
-  return CLOSED_REASONS.filter((reason) => status.closedReasons?.includes(reason));
+  const { closedReasons, closedAs } = status;
+  const words = closedReasons?.length
+    ? closedReasons
+    : [closedAs === "target" ? "copying" : closedAs];
+  return CLOSED_REASONS.filter((reason) => words.includes(reason));
 }
 
 export function toReasonsTrailer(reasons: readonly ClosedReason[], prefix: string): string {

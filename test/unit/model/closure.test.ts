@@ -51,20 +51,19 @@ it.each([
   ["target", PLAN, ["copying"]],
   ["target", `tenant restore${PLAN}`, ["incomplete"]],
   ["target", `tenant restoresuspension${PLAN}`, ["incomplete", "suspended"]],
-] as const)(
-  "reads and writes the gate %s %s as it has always been stored",
-  (state, plan, reasons) => {
-    const closure = closureOf({ state, plan });
+] as const)("reads and writes the gate %s %s as it has always been stored", (state, plan, reasons) => {
+  const closure = closureOf({ state, plan });
 
-    expect(closure).toMatchObject({ reasons, plan: PLAN });
-    expect(storedClosure(closure)).toEqual({ state, plan });
-  },
-);
+  expect(closure).toMatchObject({ reasons, plan: PLAN });
+  expect(storedClosure(closure)).toEqual({ state, plan });
+});
 
 it.each([`suspension${PLAN}`, FENCED_PLAN])("leaves open what was opened with %s", (plan) => {
   expect(closureOf({ state: "open", plan })).toMatchObject({ reasons: [], plan: PLAN });
 });
 
-it("leaves out the reasons that only a newer member knows", () => {
+it("understands the status of older and of newer members", () => {
+  expect(reportedReasons({ closedAs: "target", closedReasons: [] })).toEqual(["copying"]);
+  expect(reportedReasons({ closedAs: "" })).toEqual([]);
   expect(reportedReasons({ closedReasons: ["suspended", "later"] })).toEqual(["suspended"]);
 });

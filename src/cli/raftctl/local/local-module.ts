@@ -14,9 +14,9 @@ import {
   readCluster,
 } from "../clusters/local-clusters.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { type CommandContext, hintLine } from "../shell/context.ts";
+import type { CommandContext } from "../shell/context.ts";
 import { nodeEnvironment } from "../shell/node-command.ts";
-import { askNodes } from "../status/node-answers.ts";
+import { askNodes, askSupportedNodes } from "../status/node-answers.ts";
 
 const ANSWER_MS_MAX = 3000;
 const CHECK_SECONDS_MAX = 60;
@@ -50,18 +50,6 @@ export async function planModuleChange(
   }
   const { pods, rollout } = cluster.state;
   const running = pods.filter(({ process }) => process !== null && isRunning(process));
-  // An earlier release has not recorded what code it started, so the code is assumed to be the same
-  // unless the user names a module.
-  const isUnknown = running.some((pod) => pod.module === undefined);
-  if (given === null && isUnknown) {
-    return null;
-  }
-  if (isUnknown && cluster.runBy !== null) {
-    throw new CliError(
-      `the members of ${key.name} were started by an earlier release, which cannot roll out ${path}: run ${hintLine(context, `local stop ${key.name}`)} first`,
-      EXIT_CODE.unavailable,
-    );
-  }
   const differs = running.some(
     (pod) => pod.module?.path !== path || pod.module.hash !== module.hash,
   );
@@ -99,9 +87,10 @@ export async function isModuleInForce(
 export async function machinesOf(
   cluster: LocalCluster,
   signal: AbortSignal,
+  ask: typeof askNodes = askNodes,
 ): Promise<readonly (NodeMachine & { readonly formatVersion: number })[]> {
   const endpoints = isUp(cluster) ? await adminEndpoints(cluster) : [];
-  const answers = await askNodes(endpoints, { deadlineMs: ANSWER_MS_MAX, signal });
+  const answers = await ask(endpoints, { deadlineMs: ANSWER_MS_MAX, signal });
   return answers.flatMap(({ status }) =>
     status?.state === "Assigned" && status.machine
       ? { ...status.machine, formatVersion: status.formatVersion ?? 0 }
@@ -112,14 +101,15 @@ export async function machinesOf(
 /**
  * Returns the stored indexes that the module lacks, and a warning if it changes one unsafely.
  *
- * @throws CliError if the module cannot be loaded, or does not fit the rules in force.
+ * @throws CliError if the module cannot be loaded or does not fit the rules in force, or if the
+ * members are too old.
  */
 async function checkModule(
   context: CommandContext,
   cluster: LocalCluster,
   path: string,
 ): Promise<{ readonly removed: readonly string[]; readonly warning: string | null }> {
-  const machines = await machinesOf(cluster, context.signal);
+  const machines = await machinesOf(cluster, context.signal, askSupportedNodes);
   const inForce = Math.max(0, ...machines.map(({ rulesVersion }) => rulesVersion ?? 0));
   const current = machines.find(({ rulesVersion, timers }) => rulesVersion === inForce && timers);
   const trial = await tryModule(context, path, {

@@ -16,7 +16,7 @@ import { usage, withValue } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
 import { type CommandContext, hintLine } from "../shell/context.ts";
 import { resultLine } from "../shell/result.ts";
-import { askNodes } from "../status/node-answers.ts";
+import { askSupportedNodes } from "../status/node-answers.ts";
 import { planReplacement } from "./replacement-plan.ts";
 
 const ASK_DEADLINE_MS = 5000;
@@ -48,7 +48,7 @@ export async function memberReplace(given: CommandContext): Promise<ExitCode> {
   checkNoOtherRequest(context, resource, member);
   const { nodeID } = member;
   const request = { nodeID, acceptsDataLoss: command.flags.has("accept-data-loss") };
-  const answers = await askNodes(await cluster.admins(), {
+  const answers = await askSupportedNodes(await cluster.admins(), {
     deadlineMs: ASK_DEADLINE_MS,
     signal,
   });

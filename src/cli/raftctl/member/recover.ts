@@ -15,7 +15,7 @@ import type { ClusterHandle } from "../clusters/cluster-handle.ts";
 import { findHandle } from "../clusters/find-handle.ts";
 import { follow, type Verdict } from "../clusters/follow.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
-import { askNodes } from "../status/node-answers.ts";
+import { askNodes, askSupportedNodes } from "../status/node-answers.ts";
 import { table } from "../shell/terminal.ts";
 import { resultLine } from "../shell/result.ts";
 import { clusterIdOf } from "./members-cluster.ts";
@@ -45,7 +45,7 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
   const sinceMs = clock.now();
   const cluster = await findHandle(context);
   const endpoints = await cluster.admins();
-  const answers = await askNodes(endpoints, { deadlineMs: ASK_DEADLINE_MS, signal });
+  const answers = await askSupportedNodes(endpoints, { deadlineMs: ASK_DEADLINE_MS, signal });
   const before = await cluster.read();
   const survivors = survivorsIn(answers, before);
   const isJson = command.flags.has("json");

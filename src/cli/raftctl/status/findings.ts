@@ -1,6 +1,7 @@
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import { assertNever } from "../../../utils/assert.ts";
-import type { ClusterView } from "./cluster-view.ts";
+import type { ClusterView, NodeAnswer } from "./cluster-view.ts";
+import { whyTooOld } from "./node-answers.ts";
 import { type CommandContext, givenOptions } from "../shell/context.ts";
 import { KUBECTL_OPTIONS } from "../shell/options.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
@@ -62,9 +63,17 @@ export function findings(
   ];
 }
 
-/** Returns a line for each condition that warns of a risk although all members are healthy. */
-export function warningsOf(resource: RaftCluster | null): readonly string[] {
+/**
+ * Returns a line for each condition that warns of a risk although all members are healthy. Members
+ * that are too old are also found in `answers`, because their operator may be just as old.
+ */
+export function warningsOf(
+  resource: RaftCluster | null,
+  answers: readonly NodeAnswer[] = [],
+): readonly string[] {
   const conditions = resource?.status?.conditions ?? [];
+  const tooOld =
+    conditions.find(({ type }) => type === "MembersTooOld")?.message ?? whyTooOld(answers);
   const deletedClaims = conditions.find(
     ({ type, reason }) => reason === "ClaimDeleted" && ["Degraded", "Stalled"].includes(type),
   );
@@ -78,7 +87,9 @@ export function warningsOf(resource: RaftCluster | null): readonly string[] {
         status === "False",
     )
     .concat(deletedClaims ?? [])
-    .map(({ message }) => `warning: ${message}`);
+    .map(({ message }) => message)
+    .concat(tooOld ?? [])
+    .map((message) => `warning: ${message}`);
 }
 
 function damageLines(

@@ -1,6 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { AdminClient, AdminError } from "../../../operator/admin/admin-client.ts";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
+import { isTooOld } from "../../../operator/facts/old-members.ts";
+import { tooOldText } from "../../../model/too-old.ts";
 import { NOT_DONE_TRAILER } from "../../../api/status.ts";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { isCallError } from "../../../grpc/unary-client.ts";
@@ -49,6 +51,29 @@ export async function askNodes(
     }
   });
   return Promise.all(answers);
+}
+
+/** Returns what to tell the user if a node runs a release that is too old, or null. */
+export function whyTooOld(answers: readonly NodeAnswer[]): string | null {
+  const old = answers.find(({ status }) => status !== null && isTooOld(status));
+  return old === undefined ? null : tooOldText(old.endpoint.name);
+}
+
+/**
+ * Asks the nodes for a command that acts on their answers. The status of an old member lacks facts
+ * that such a command relies on, such as the end of its log.
+ *
+ * @throws CliError if a node is too old.
+ */
+export async function askSupportedNodes(
+  ...args: Parameters<typeof askNodes>
+): Promise<readonly NodeAnswer[]> {
+  const answers = await askNodes(...args);
+  const why = whyTooOld(answers);
+  if (why !== null) {
+    throw new CliError(`nothing was changed: ${why}`, EXIT_CODE.failure);
+  }
+  return answers;
 }
 
 /** Explains why an admin call failed, because gRPC's own message does not help the user. */

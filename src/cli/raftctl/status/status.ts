@@ -170,7 +170,7 @@ async function readerOf(context: CommandContext): Promise<ClusterReader> {
       view: asked.clients === null ? view : { ...view, clients: asked.clients },
       away: away.length === 0 ? "" : describeAll(away, advice),
       disk: asked.folder === null ? null : diskProblem(asked.folder),
-      warnings: warningsOf(asked.resource),
+      warnings: warningsOf(asked.resource, answers),
     };
   };
 }

@@ -19,7 +19,7 @@ export const STATUS_COMMANDS: readonly CommandRow[] = forTask("Look at a cluster
     },
     summary: "show the members, the leader, and whether all are ready",
     details:
-      "Each member has a row with its role, term, indexes and lag. The exit code is 0 if all members are ready, 1 if one is not ready, 69 if one does not answer, and 74 if one is damaged.",
+      "Each member has a row with its role, term, indexes and lag. A warning says how to upgrade members that are too old. The exit code is 0 if all members are ready, 1 if one is not ready, 69 if one does not answer, and 74 if one is damaged.",
     examples: {
       "Show the cluster demo": "raftctl status demo",
       "Follow a cluster in Kubernetes": "raftctl status prod --context east -n databases --watch",

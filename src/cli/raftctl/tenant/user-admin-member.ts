@@ -8,7 +8,13 @@ import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { leaderOf } from "../status/cluster-view.ts";
-import { type Asked, askedOf, askNodes, describeAll, requirePods } from "../status/node-answers.ts";
+import {
+  type Asked,
+  askedOf,
+  askSupportedNodes,
+  describeAll,
+  requirePods,
+} from "../status/node-answers.ts";
 
 export interface AdminMember {
   readonly asked: Asked;
@@ -28,7 +34,7 @@ export async function withAdminMember(
   const { command, signal } = context;
   const asked = requirePods(await askedOf(context));
   const options = { deadlineMs: timeoutSeconds(command) * 1000, signal };
-  const answers = await askNodes(asked.endpoints, options);
+  const answers = await askSupportedNodes(asked.endpoints, options);
   const leader = leaderOf(answers);
   // Choose the leader if it has responded, or else any member that has. Every member accepts the
   // admin calls that list and delete users, so the leader need not be among the endpoints that the

@@ -43,6 +43,21 @@ describe("status", () => {
     });
   });
 
+  it("says how to upgrade a member that is too old, for which other commands are refused", async () => {
+    const members = await threeMembers();
+    members[2].status = { formatVersionMax: 18 };
+    const advice = /m2 is too old, .* Upgrade the cluster to 0\.7\.0 first, or stop all/;
+
+    expect(await runOn(members, ["status"])).toMatchObject({
+      code: 0,
+      notes: expect.stringMatching(advice),
+    });
+    expect(await runOn(members, ["tenant", "delete", "ann", "--yes"])).toMatchObject({
+      code: 1,
+      notes: expect.stringMatching(advice),
+    });
+  });
+
   it("lists the keys without a good copy safely, and says which backup to restore", async () => {
     const only = await ScriptedMember.start(1, 1);
     only.integrity.damage = LOST;

@@ -11,6 +11,7 @@ import { LocalStore } from "../../../../../src/operator/local-host/local-store.t
 import type { Screen } from "../../../../../src/cli/raftctl/shell/terminal.ts";
 import { ADMIN } from "../../../../../src/gen/methods.ts";
 import { raft } from "../../../../../src/gen/proto.js";
+import { FORMAT_VERSIONS } from "../../../../../src/model/format-versions.ts";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { FakeApiServer } from "../../../../support/fake-api-server.ts";
 import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
@@ -40,6 +41,7 @@ async function serve(answer: Answer): Promise<string> {
 function node(nodeId: number, term = 3): raft.v1.IStatusResponse {
   return {
     state: raft.v1.NodeState.RUNNING,
+    formatVersionMax: FORMAT_VERSIONS.max,
     storeId: "s",
     clusterId: "c",
     nodeId,
