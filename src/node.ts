@@ -73,10 +73,10 @@ export class RaftNode {
   }
 
   /**
-   * Runs the node until `close`. Rejects with the fatal error that stopped it. After a
-   * StorageError, InvariantError or RaftError STATE_MACHINE the process should end; after a
-   * DivergedError the state may still be read. Call it only once; after `close` it resolves at
-   * once. Its timers do not keep the process alive.
+   * Runs the node until `close`. Rejects with the fatal error that stopped it. The process should
+   * then end, except that the state may still be read after an error whose `name` is
+   * `DivergedError`. Call it only once; after `close` it resolves at once. Its timers do not keep
+   * the process alive.
    */
   run(): Promise<void> {
     if (this.#isStopped) {
@@ -579,15 +579,12 @@ export class RaftNode {
 
   /**
    * Switches the cluster to a data format version, if all members support it and the owner's limit
-   * allows it. With `passesLimit`, that limit is ignored.
+   * allows it.
    *
    * @throws RaftError STATE_MACHINE with the reason why the version cannot be used, and the errors
    * of `read`.
    */
-  async useFormat(
-    version: number,
-    options: RequestOptions & { readonly passesLimit?: boolean },
-  ): Promise<void> {
+  async useFormat(version: number, options: RequestOptions): Promise<void> {
     for (;;) {
       // Do a linearizable read to catch up with the log first, because another member may already
       // have switched the cluster to the requested format version.
@@ -595,9 +592,7 @@ export class RaftNode {
       if (this.#parts.formats.used >= version) {
         return;
       }
-      if (options.passesLimit !== true) {
-        this.#parts.formats.checkAllowed(version);
-      }
+      this.#parts.formats.checkAllowed(version);
       if (this.#isBeginningFormat || !(await this.#beginFormat(version, options))) {
         await new Promise<void>((resolve) => {
           this.#dependencies.clock.after(this.#options.tickMs, resolve);

@@ -6,7 +6,6 @@ import type { AnonymousCalls } from "./auth/auth-status.ts";
 import type { Callers } from "./auth/callers.ts";
 import type { MemberAuth } from "./auth/member-auth.ts";
 import type { Tokens } from "./auth/tokens.ts";
-import type { EtcdRelease } from "./etcd-version.ts";
 import type { IntegrityPort } from "./integrity/integrity-port.ts";
 import type { MachinePort } from "./integrity/machine-port.ts";
 import type { NodeAccess } from "./node-access.ts";
@@ -62,8 +61,6 @@ export interface ServiceEnvironment extends NodeAccess {
   readonly activity: Pick<Activity, "measure">;
   /** What a service needs to create a `FairBudget` of its own. */
   readonly fairness: FairBudgetDependencies;
-  /** Returns the etcd release whose API all members currently support. */
-  readonly etcdRelease: () => EtcdRelease;
 }
 
 /**

@@ -19250,9 +19250,6 @@ export namespace raft {
             /** SnapshotEnd bytes. */
             bytes: number;
 
-            /** SnapshotEnd sha256. */
-            sha256: Uint8Array;
-
             /**
              * Encodes the specified SnapshotEnd message. Does not implicitly {@link raft.v1.SnapshotEnd.verify|verify} messages.
              * @param message SnapshotEnd message or plain object to encode
@@ -19282,9 +19279,6 @@ export namespace raft {
 
                 /** SnapshotEnd bytes */
                 bytes?: (number|null);
-
-                /** SnapshotEnd sha256 */
-                sha256?: (Uint8Array|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

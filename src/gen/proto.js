@@ -47829,7 +47829,6 @@ export const raft = $root.raft = (() => {
              * @typedef {Object} raft.v1.SnapshotEnd.$Properties
              * @property {number|null} [chunks] SnapshotEnd chunks
              * @property {number|null} [bytes] SnapshotEnd bytes
-             * @property {Uint8Array|null} [sha256] SnapshotEnd sha256
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -47878,14 +47877,6 @@ export const raft = $root.raft = (() => {
             SnapshotEnd.prototype.bytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
-             * SnapshotEnd sha256.
-             * @member {Uint8Array} sha256
-             * @memberof raft.v1.SnapshotEnd
-             * @instance
-             */
-            SnapshotEnd.prototype.sha256 = $util.newBuffer([]);
-
-            /**
              * Encodes the specified SnapshotEnd message. Does not implicitly {@link raft.v1.SnapshotEnd.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.SnapshotEnd
@@ -47905,8 +47896,6 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.chunks);
                 if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes") && (typeof message.bytes === "object" ? message.bytes.low || message.bytes.high : message.bytes !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.bytes);
-                if (message.sha256 != null && $Object.hasOwnProperty.call(message, "sha256") && message.sha256.length)
-                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.sha256);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -47967,15 +47956,6 @@ export const raft = $root.raft = (() => {
                                 message.bytes = value;
                             else
                                 delete message.bytes;
-                            continue;
-                        }
-                    case 3: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.bytes()).length)
-                                message.sha256 = value;
-                            else
-                                delete message.sha256;
                             continue;
                         }
                     }

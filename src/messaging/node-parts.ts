@@ -122,7 +122,6 @@ export function createNodeParts(
     {
       storage,
       core,
-      formats,
       loopTasks: async (task) => {
         const done = requests.loopTasks.add(task);
         router.wake();

@@ -14,7 +14,6 @@
  * | 6 | deletions of ranges with any number of keys |
  * | 7 | rows of the key-value store that store each value once |
  * | 8 | transactions with higher limits |
- * | 10 | `KV.RangeStream`: no format, but clients are told once every member has it |
  * | 11 | users and roles |
  * | 12 | large values in files of their own |
  * | 13 | managed users, tenants and their leases, limits of users |
@@ -33,7 +32,6 @@ export const FORMAT_VERSION_COUNTED_KEYS = 5;
 export const FORMAT_VERSION_LARGE_RANGES = 6;
 export const FORMAT_VERSION_VALUES_ONCE = 7;
 export const FORMAT_VERSION_LARGE_TXNS = 8;
-export const FORMAT_VERSION_RANGE_STREAM = 10;
 export const FORMAT_VERSION_USERS = 11;
 export const FORMAT_VERSION_VALUE_FILES = 12;
 export const FORMAT_VERSION_TENANTS = 13;
@@ -48,19 +46,11 @@ export const FORMAT_VERSION_STORED_INDEXES = 19;
  * Every member must support this format version, which is the newest one of release 0.7.0. The
  * versions up to it are therefore always usable. Stored data can still have any lower version.
  */
-export const PEER_FORMAT_MIN: number = FORMAT_VERSION_STORED_INDEXES;
+export const PEER_FORMAT_MIN = 19;
 
 /** Returns true if only a cluster with the key-value store can use this format version. */
 export function isKvFormat(used: number): boolean {
   return used >= FORMAT_VERSION_VALUE_FILES && used < FORMAT_VERSION_STAMPS;
-}
-
-/**
- * Returns the format version that is needed to restore a backup of a cluster that uses `used`.
- * Backups contain no lease checkpoints, so a release without them can restore the backup.
- */
-export function formatVersionOfBackup(used: number): number {
-  return used === FORMAT_VERSION_CHECKPOINTS ? FORMAT_VERSION_KEYSPACES : used;
 }
 
 /** The format versions that this program supports, and reports in its status. */

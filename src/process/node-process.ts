@@ -322,8 +322,7 @@ export class NodeProcess implements ProcessControl {
   }
 
   async bootstrap(request: IdentityRequest & { readonly peerAddress: string }): Promise<void> {
-    const format = this.#settings.formatLimit.firstOf(this.#dependencies.kind.firstFormatVersion);
-    const initial = newClusterState(request, format);
+    const initial = newClusterState(request, this.#dependencies.kind.baseFormatVersion);
     await this.#assign(request, { name: "bootstrap", initial });
   }
 

@@ -10,7 +10,6 @@ import { reportedMeters } from "../api/tenants/user-metrics.ts";
 import type { AnonymousCalls } from "../api/auth/auth-status.ts";
 import { createLogins, memberRevocations, revocationsOf } from "../api/auth/callers.ts";
 import { createEtcdRegistry } from "../api/gateway/etcd-metrics.ts";
-import { ReleaseOfAll } from "../api/etcd-version.ts";
 import { createGateway } from "../api/gateway/gateway.ts";
 import { createPipelines } from "../api/pipeline/pipelines.ts";
 import { createPortServices } from "../api/services/port-services.ts";
@@ -177,7 +176,6 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
   registerHoldMetrics(registry, () => assigned()?.machine.shown.holds ?? null);
   const customMachine = () => assigned()?.machine.shown.observer ?? null;
   registerMachineMetrics(registry, () => customMachine()?.status() ?? null);
-  const releases = new ReleaseOfAll(() => assigned()?.node.status().formats ?? null);
   const meters = reportedMeters({ registry, fairness, machine: kv });
   const activity = new Activity({ clock, meters, hubs: watchHubs });
   const { retiredTokens, ...logins } = createLogins({ ...parts, running: () => running().served });
@@ -205,7 +203,6 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     anonymousCalls,
     meters,
     activity,
-    etcdRelease: () => releases.current(),
   };
   // The services that read data out of a member that was taken out of service get that member's
   // node in place of a running one. They need no further guard: its Raft node is stopped, so calls

@@ -160,7 +160,7 @@ export interface StateMachine {
    * it if the meaning of a command never changes.
    */
   readonly rulesVersions?: RulesVersions;
-  /** Only `rowStateMachine` sets this. */
+  /** Only the built-in state machine that keeps rows of JSON sets this. */
   readonly rowInspection?: RowInspection;
   /**
    * Applies the commands in order and adds their writes to `batch`. After this resolves, these

@@ -269,8 +269,7 @@ export function decodeConfState(bytes: Uint8Array): ConfState {
 
 /**
  * Encodes the member book (the list of members' addresses and volumes) in the lowest record version
- * that can hold its contents, so that older programs can open the volume while nothing newer is in
- * use.
+ * that can hold its contents, so that a downgrade stays possible while nothing newer is in use.
  */
 export function encodeMemberBook(book: MemberBook): Uint8Array {
   const { formatVersion = FORMAT_VERSION_FIRST } = book;

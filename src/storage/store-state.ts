@@ -328,13 +328,14 @@ export function stateAssigned(state: StoreState, assignment: IdentityAssignment)
   const { metadata, rows } = assignment.initial;
   // If the volume was filled with the rows of a restored snapshot, those rows may need a newer data
   // format version than the default. The new cluster then uses that version from its start.
-  const { formatVersion: filled = assignment.initial.memberBook.formatVersion } =
-    state.applied.memberBook;
-  const needed = rows?.formatVersion ?? FORMAT_VERSION_FIRST;
-  const formatVersion = needed > (filled ?? FORMAT_VERSION_FIRST) ? needed : filled;
+  const formatVersion = Math.max(
+    ...[assignment.initial.memberBook, state.applied.memberBook, rows].map(
+      (part) => part?.formatVersion ?? FORMAT_VERSION_FIRST,
+    ),
+  );
   const memberBook = {
     ...assignment.initial.memberBook,
-    ...(formatVersion === undefined ? {} : { formatVersion }),
+    ...(formatVersion > FORMAT_VERSION_FIRST ? { formatVersion } : {}),
   };
   return {
     identity,

@@ -480,11 +480,6 @@ export class GrpcTransport implements Transport {
     return { min: Math.max(min, this.#receiver?.formatVersion?.() ?? min), max };
   }
 
-  /**
-   * Remembers the name and client address from a peer's handshake. If the handshake has neither,
-   * the values from the peer's earlier handshakes are kept: a member that was downgraded to an
-   * older release does not report them, but they have not changed.
-   */
   #noteIntroduction({ from, introduction }: Hello): void {
     if (introduction !== undefined) {
       this.#introductions.set(from.nodeId, introduction);

@@ -23,7 +23,7 @@ export interface Hello {
   readonly toStoreId: string;
   readonly versions: VersionRange;
   readonly epoch: number;
-  /** How clients reach the caller. It is missing if the caller's release does not report that. */
+  /** How clients reach the caller. It is missing if the caller serves no clients. */
   readonly introduction?: Introduction;
   /** The newest version of the user's state machine code that the calling peer knows. */
   readonly rulesVersion?: number;

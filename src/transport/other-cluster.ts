@@ -12,8 +12,7 @@ export const REPLACED_CLUSTER = "lost its quorum and was replaced by a new one";
 
 /**
  * Takes the error text with which a peer has refused this node's stream, and returns true if it
- * says that the peer is, or will soon be, in another cluster. The text is all there is to go by
- * with earlier releases, which do not say whether that cluster has replaced this node's cluster.
+ * says that the peer is, or will soon be, in another cluster.
  */
 export function isElsewhere(refusal: string): boolean {
   return refusal.includes(OTHER_CLUSTER) || refusal.includes(REPLACED_CLUSTER);

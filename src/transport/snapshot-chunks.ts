@@ -1,4 +1,3 @@
-import { createHash, type Hash } from "node:crypto";
 import { crc32c } from "../utils/crc32c.ts";
 import { checksumToSend, noteReceivedChecksum } from "../utils/sealed-chunks.ts";
 import type { PeerRequests } from "./peer-requests.ts";
@@ -11,31 +10,14 @@ import {
 import { malformed, TransportError } from "./transport-error.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX } from "./types.ts";
 
-interface Hashing {
-  /**
-   * Whether the snapshot's end marker has a SHA-256 of all chunks, which older releases require.
-   */
-  readonly isHashed: boolean;
-}
-
 /** Counts chunks and bytes, which both ends of a snapshot must agree on. */
 class SnapshotTally {
-  readonly #hash: Hash | null;
   chunks = 0;
   bytes = 0;
 
-  constructor({ isHashed }: Hashing) {
-    this.#hash = isHashed ? createHash("sha256") : null;
-  }
-
   add(data: Uint8Array): void {
-    this.#hash?.update(data);
     this.chunks += 1;
     this.bytes += data.length;
-  }
-
-  sha256(): Uint8Array {
-    return this.#hash?.digest() ?? new Uint8Array(0);
   }
 }
 
@@ -45,9 +27,8 @@ class SnapshotTally {
  */
 export async function* encodeChunks(
   chunks: AsyncIterable<Uint8Array>,
-  hashing: Hashing,
 ): AsyncIterable<readonly Uint8Array[]> {
-  const tally = new SnapshotTally(hashing);
+  const tally = new SnapshotTally();
   for await (const data of chunks) {
     if (data.length > SNAPSHOT_CHUNK_BYTES_MAX) {
       throw new TransportError(
@@ -58,8 +39,7 @@ export async function* encodeChunks(
     tally.add(data);
     yield encodeSnapshotChunk({ number: tally.chunks, data, crc32c: checksumToSend(data) });
   }
-  const { chunks: count, bytes } = tally;
-  yield [encodeSnapshotEnd({ chunks: count, bytes, sha256: tally.sha256() })];
+  yield [encodeSnapshotEnd({ chunks: tally.chunks, bytes: tally.bytes })];
 }
 
 /**
@@ -68,11 +48,10 @@ export async function* encodeChunks(
  */
 export class ChunkReader implements AsyncIterable<Uint8Array> {
   readonly #requests: PeerRequests;
-  readonly #tally: SnapshotTally;
+  readonly #tally = new SnapshotTally();
   #isComplete = false;
 
-  constructor(hashing: Hashing, dependencies: { readonly requests: PeerRequests }) {
-    this.#tally = new SnapshotTally(hashing);
+  constructor(dependencies: { readonly requests: PeerRequests }) {
     this.#requests = dependencies.requests;
   }
 
@@ -134,14 +113,10 @@ export class ChunkReader implements AsyncIterable<Uint8Array> {
 
   #checkEnd(end: Extract<SnapshotPart, { readonly kind: "end" }>): void {
     const { chunks, bytes } = this.#tally;
-    const isEqual =
-      end.chunks === chunks &&
-      end.bytes === bytes &&
-      Buffer.from(this.#tally.sha256()).equals(end.sha256);
-    if (!isEqual) {
+    if (end.chunks !== chunks || end.bytes !== bytes) {
       throw malformed(
         "snapshot",
-        `must be of ${end.chunks} chunks and ${end.bytes} bytes with the hash in its end, ${chunks} and ${bytes} were received`,
+        `must be of ${end.chunks} chunks and ${end.bytes} bytes, but ${chunks} and ${bytes} were received`,
       );
     }
   }

@@ -5,12 +5,7 @@ import { toError } from "../utils/thrown.ts";
 import type { Hello } from "./hello.ts";
 import type { PeerRequests } from "./peer-requests.ts";
 import { ChunkReader } from "./snapshot-chunks.ts";
-import {
-  decodeSnapshotPart,
-  encodeReceived,
-  encodeSnapshotAccepted,
-  type SnapshotPart,
-} from "./stream-codec.ts";
+import { decodeSnapshotPart, encodeReceived, encodeSnapshotAccepted } from "./stream-codec.ts";
 import { malformed, TransportError } from "./transport-error.ts";
 import type { TransportReceiver } from "./types.ts";
 
@@ -60,13 +55,13 @@ export class SnapshotReceiver {
   ): AsyncIterable<Uint8Array> {
     const { requests, receiver, signal } = dependencies;
     yield encodeSnapshotAccepted();
-    const { message, isHashed } = await this.#readMessage(requests, hello);
+    const message = await this.#readMessage(requests, hello);
     await this.#replace(message);
     const abort = new AbortController();
     const stop = (): void =>
       abort.abort(new TransportError("the sender is gone", { code: "SNAPSHOT_FAILED" }));
     using _listening = onAbort(signal, stop);
-    const chunks = new ChunkReader({ isHashed }, { requests });
+    const chunks = new ChunkReader({ requests });
     const outcome: { isSettled: boolean; error: Error | null } = { isSettled: false, error: null };
     const settled = receiver
       .receiveSnapshot({ message, chunks }, { signal: abort.signal })
@@ -114,10 +109,7 @@ export class SnapshotReceiver {
     }
   }
 
-  async #readMessage(
-    requests: PeerRequests,
-    hello: Hello,
-  ): Promise<Extract<SnapshotPart, { readonly kind: "message" }>> {
+  async #readMessage(requests: PeerRequests, hello: Hello): Promise<MessageOf<"snapshot">> {
     const bytes = await requests.next();
     const part = bytes === null ? null : decodeSnapshotPart(bytes);
     if (part?.kind !== "message") {
@@ -130,7 +122,7 @@ export class SnapshotReceiver {
         `must go from node ${hello.from.nodeId} to node ${this.#options.nodeId}, found ${from} to ${to}`,
       );
     }
-    return part;
+    return part.message;
   }
 
   async #replace(message: MessageOf<"snapshot">): Promise<void> {

@@ -11,7 +11,7 @@ import { sizeMessage } from "./message-codec.ts";
 import type { PeerCall, PeerDialer } from "./peer-dialer.ts";
 import { startSilenceChecks } from "./silence-checks.ts";
 import { encodeChunks } from "./snapshot-chunks.ts";
-import { encodeSnapshotHello, encodeSnapshotMessage, isHashOptional } from "./stream-codec.ts";
+import { encodeSnapshotHello, encodeSnapshotMessage } from "./stream-codec.ts";
 import { TransportError } from "./transport-error.ts";
 import type { PeerMetrics } from "./transport-metrics.ts";
 import type { PeerAddress, SnapshotTransfer } from "./types.ts";
@@ -127,7 +127,7 @@ class OutgoingTransfer {
   readonly #call: PeerCall;
   readonly #watch: Disposable;
   /** Resolves with the peer's first response, which accepts the stream's handshake. */
-  readonly #accepted = createDeferred<Uint8Array>();
+  readonly #accepted = createDeferred<void>();
   readonly #ended = createDeferred<void>();
   readonly #abort = new AbortController();
   #movedAtMs: number;
@@ -149,9 +149,9 @@ class OutgoingTransfer {
     this.#call = dialer.open(
       { address: options.peer.address, method: "SendSnapshot" },
       {
-        answered: (response) => {
+        answered: () => {
           this.#movedAtMs = clock.now();
-          this.#accepted.resolve(response);
+          this.#accepted.resolve();
         },
         ended: (error) => this.#end(error),
       },
@@ -167,11 +167,11 @@ class OutgoingTransfer {
    * bytes sent, once the peer has accepted the whole snapshot.
    */
   async run({ message, chunks }: SnapshotTransfer): Promise<number> {
-    const hashing = { isHashed: !isHashOptional(await this.#accepted.promise) };
-    await this.#write([encodeSnapshotMessage(sizeMessage(message), hashing)]);
+    await this.#accepted.promise;
+    await this.#write([encodeSnapshotMessage(sizeMessage(message))]);
     const metrics = this.#dependencies.metrics(this.#peer.nodeId);
     let bytes = 0;
-    for await (const request of encodeChunks(chunks, hashing)) {
+    for await (const request of encodeChunks(chunks)) {
       await this.#write(request);
       const requestBytes = totalBytes(request);
       bytes += requestBytes;

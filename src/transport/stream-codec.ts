@@ -154,23 +154,14 @@ export function decodeReceived(bytes: Uint8Array): {
 
 /** Encodes the first response on a snapshot stream, which accepts the sender's handshake. */
 export function encodeSnapshotAccepted(): Uint8Array {
+  // Without this field, a sender of release 0.7.0 would compute a hash that nobody checks.
   return raft.v1.SendSnapshotResponse.encode({ hashIsOptional: true }).finish();
-}
-
-/**
- * Whether the receiver's first response allows the snapshot stream to end without a SHA-256 of all
- * chunks.
- */
-export function isHashOptional(accepted: Uint8Array): boolean {
-  return decode(raft.v1.SendSnapshotResponse, accepted).hashIsOptional ?? false;
 }
 
 export type SnapshotPart =
   | {
       readonly kind: "message";
       readonly message: MessageOf<"snapshot">;
-      /** Whether the last request of the snapshot stream will have a SHA-256 of all chunks. */
-      readonly isHashed: boolean;
     }
   | {
       readonly kind: "chunk";
@@ -182,7 +173,6 @@ export type SnapshotPart =
       readonly kind: "end";
       readonly chunks: number;
       readonly bytes: number;
-      readonly sha256: Uint8Array;
     };
 
 /** Field numbers of raft.v1.SendSnapshotRequest. */
@@ -194,13 +184,10 @@ const CHUNK_NUMBER = 1;
 const CHUNK_DATA = 2;
 const CHUNK_CRC32C = 3;
 
-export function encodeSnapshotMessage(
-  message: SizedMessage,
-  { isHashed }: { readonly isHashed: boolean } = { isHashed: true },
-): Uint8Array {
-  const omitsHash = isHashed ? 0 : 1;
-  const writer = new WireWriter(integerFieldBytes(omitsHash) + lengthFieldBytes(message.sizeBytes));
-  writer.integerField(SNAPSHOT_OMITS_HASH, omitsHash);
+export function encodeSnapshotMessage(message: SizedMessage): Uint8Array {
+  const writer = new WireWriter(integerFieldBytes(1) + lengthFieldBytes(message.sizeBytes));
+  // Without this field, a receiver of release 0.7.0 would demand a hash of all chunks.
+  writer.integerField(SNAPSHOT_OMITS_HASH, 1);
   writer.lengthPrefix(SNAPSHOT_MESSAGE, message.sizeBytes);
   writeMessage(writer, message);
   return writer.finish();
@@ -229,7 +216,6 @@ export function encodeSnapshotChunk(chunk: {
 export function encodeSnapshotEnd(end: {
   readonly chunks: number;
   readonly bytes: number;
-  readonly sha256: Uint8Array;
 }): Uint8Array {
   return raft.v1.SendSnapshotRequest.encode({ end }).finish();
 }
@@ -247,8 +233,7 @@ export function decodeSnapshotPart(bytes: Uint8Array): SnapshotPart {
       if (message.type !== "snapshot") {
         throw malformed("snapshot's message", `must be of type snapshot, found ${message.type}`);
       }
-      const { omitsHash } = decode(raft.v1.SendSnapshotRequest, bytes);
-      return { kind: "message", message, isHashed: !omitsHash };
+      return { kind: "message", message };
     }
     reader.skip();
   }
@@ -262,7 +247,6 @@ export function decodeSnapshotPart(bytes: Uint8Array): SnapshotPart {
       kind: "end",
       chunks: integer(end.chunks, "snapshot's number of chunks"),
       bytes: integer(end.bytes, "snapshot's size"),
-      sha256: view(end.sha256),
     };
   }
   throw malformed("snapshot stream", "must hold a message, a chunk or an end after the hello");

@@ -50,6 +50,7 @@ function stage(...lanes: (readonly Step[])[]): Stage {
 const README_TEST = "npm ci && npm test";
 const MODULES = "the other tests of the modules";
 const CHECKS = "types, lint, format and generated files";
+const SHORT_ROLL = npm("roll --short --seed 1 --release 38dc959 --release 60bebce");
 const FOR_TESTS: ToolName[] = [
   "go",
   "age",
@@ -91,7 +92,7 @@ export const GATE: readonly Stage[] = [
     [step("workflows", 1, "actionlint -shellcheck= -pyflakes=", "go", "actionlint")],
   ),
   stage(
-    [step("roll from the newest release", 3, withHistory(npm("roll --short --seed 1")))],
+    [step("data of the oldest release, and a roll from 0.7.0", 4, withHistory(SHORT_ROLL))],
     [
       step("durability", 1, npm("durability"), "strace"),
       OLDEST_API_SERVER,
@@ -212,11 +213,7 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
     step("gray failures", 8, npm("gray"), "go", "iptables", "strace"),
   ],
   soak: [step("durability", 1, npm("durability"), "strace"), step("soak", 25, npm("soak"))],
-  roll: [
-    step("roll from every release", 12, withHistory(npm("roll"))),
-    // Only the newest release of a run goes through the whole scenario. This one lacks formats.
-    step("long roll from 0.4.0", 6, withHistory(npm("roll --release fca20b8"))),
-  ],
+  roll: [step("data of every release, and a long roll", 12, withHistory(npm("roll")))],
   mirrors: [step("all scenarios", 35, npm("mirror"), "go", "etcd", "iptables", "kubernetes")],
   "e2e-smoke": [
     scenarios("smoke", 12),

@@ -20,7 +20,7 @@ export interface VolumeDescription {
   readonly cluster: {
     readonly clusterId: string;
     readonly book: MemberBook;
-    readonly nodeId?: number;
+    readonly nodeId: number;
   } | null;
 }
 
@@ -47,44 +47,41 @@ export async function describeVolume(
       deadline: Date.now() + ANSWER_MS_MAX,
     }),
   );
-  const { storeId, clusterId, highestNodeId, configurationIndex } = answer;
+  const { storeId, clusterId, nodeId, highestNodeId, configurationIndex } = answer;
   const members = answer.members.map((member) => ({
     nodeId: member.nodeId ?? 0,
     address: member.address ?? "",
     storeId: member.storeId ?? "",
   }));
   const book = { members, highestNodeId, configurationIndex };
-  // A member of an earlier release does not send its id, but may be in its own member list.
-  const nodeId = answer.nodeId || members.find((member) => member.storeId === storeId)?.nodeId;
-  const own = nodeId === undefined ? {} : { nodeId };
-  return { storeId, cluster: clusterId === "" ? null : { clusterId, book, ...own } };
+  return { storeId, cluster: clusterId === "" ? null : { clusterId, book, nodeId } };
 }
 
 /**
- * Asks the member at `address` for its `PeerMode`, without sending the admin token. Returns null
- * for an earlier release, which does not name its mode. Rejects if the member does not respond.
+ * Asks the member at `address` for its `PeerMode`, without sending the admin token. Rejects if
+ * the member does not respond or does not name its mode.
  */
-export async function askPeerMode(address: string, options: VolumeCall): Promise<string | null> {
+export async function askPeerMode(address: string, options: VolumeCall): Promise<string> {
   try {
     await describeVolume(address, { ...options, authorization: "Bearer none" });
   } catch (error) {
-    if (isCallError(error) && error.code === RPC_CODE.UNAUTHENTICATED) {
-      return error.metadata.get(PEER_MODE_TRAILER)[0]?.toString() ?? null;
+    if (!isCallError(error) || error.code !== RPC_CODE.UNAUTHENTICATED) {
+      throw error;
     }
-    throw error;
+    const [mode] = error.metadata.get(PEER_MODE_TRAILER);
+    if (mode === undefined) {
+      throw new Error(`${address} names no TLS mode: upgrade it first`, { cause: error });
+    }
+    return mode.toString();
   }
   throw new Error(`${address} is no member, because it answers without the admin token`);
 }
 
-/** Asks the node at `address` who it is. Rejects if it does not respond or cannot tell. */
+/** Asks the node at `address` who it is. Rejects if it does not respond or has no cluster. */
 export async function identifyPeer(address: string, options: VolumeCall): Promise<PeerIdentity> {
   const { storeId, cluster } = await describeVolume(address, options);
-  if (cluster?.nodeId === undefined) {
-    throw new Error(
-      cluster === null
-        ? "it belongs to no cluster yet"
-        : "it runs an earlier release, so call addLearner with its identity first",
-    );
+  if (cluster === null) {
+    throw new Error("it belongs to no cluster yet");
   }
   return { storeId, clusterId: cluster.clusterId, nodeId: cluster.nodeId };
 }

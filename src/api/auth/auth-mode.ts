@@ -17,11 +17,6 @@ import { type NodeAccess, runningKv } from "../node-access.ts";
 import { proposeCommand } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import { rejectionError } from "../status.ts";
-import {
-  encodeKvCommand,
-  formatVersionOfCommand,
-} from "../../state-machine/kv/commands/command.ts";
-import { passFormatLimit } from "../pass-format-limit.ts";
 
 const { v1 } = raft;
 
@@ -62,14 +57,8 @@ export function setAuthModeMethod({
     if (!(after instanceof AuthState)) {
       throw rejectionError(after.code, after.message);
     }
-    // Propose only a real change, because the first log entry about authentication makes a
-    // downgrade to an older release impossible.
     if (after !== state) {
       const command = { type: "auth", change } as const;
-      if (after.mode === "Require") {
-        const version = formatVersionOfCommand(encodeKvCommand(command));
-        await passFormatLimit(node, version, { deadlineMs });
-      }
       await proposeCommand(command, { deadlineMs, caller: CLUSTER, peer }, { node, headers });
     }
     return {};

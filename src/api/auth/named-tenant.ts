@@ -5,14 +5,14 @@ import { whyNotCall } from "./callers.ts";
 
 /**
  * The gRPC metadata key with which root acts as a tenant (a user that is confined to its own key
- * prefix). Its value is the tenant's user name or key prefix. Older releases ignore this metadata,
+ * prefix). Its value is the tenant's user name or key prefix. An etcd would ignore this metadata,
  * so the server confirms it with a response trailer of the same name, which holds the prefix.
  */
 export const TENANT_HEADER = "raft-tenant";
 
 /**
  * With this metadata, a caller of Maintenance.Status asks which keys it sees. The trailer of the
- * same name holds a tenant's prefix, or one of the two texts below. Older releases send none.
+ * same name holds a tenant's prefix, or one of the two texts below. An etcd sends none.
  */
 export const KEYSPACE_HEADER = "raft-keyspace";
 export const WITH_TENANTS = "with-tenants";

@@ -117,7 +117,7 @@ interface Claims {
   readonly username: string;
   readonly revision: number;
   readonly exp: number;
-  /** The id of the password. Older releases neither write nor read it. */
+  /** The id of the password with which the user logged in. */
   readonly pid?: unknown;
 }
 

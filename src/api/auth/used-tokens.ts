@@ -9,7 +9,7 @@ export interface VerifiedToken {
   readonly name: string;
   /** The version number that the stored users and roles had when the password was checked. */
   readonly revision: number;
-  /** Says which password the user logged in with. Tokens of older releases have null. */
+  /** Says which password the user logged in with. It is null if the token does not say. */
   readonly passwordId: string | null;
 }
 

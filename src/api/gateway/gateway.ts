@@ -4,6 +4,7 @@ import type { HttpExchange, HttpService } from "../../grpc/http/http-exchange.ts
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { Identity } from "../../tls/policy.ts";
 import { whyNotCall, type TokenHolder } from "../auth/callers.ts";
+import { ETCD_3_7 } from "../etcd-version.ts";
 import type { ServiceEnvironment } from "../service-environment.ts";
 import { isShared } from "../tenants/work-share.ts";
 import { UNPROVEN } from "../../model/caller.ts";
@@ -25,7 +26,7 @@ const DEFINITION_PATH = /^\/(commands|queries|watch)\/(.*)$/;
 export interface GatewayDependencies {
   readonly host: HealthAccess &
     TokenHolder &
-    Pick<ServiceEnvironment, "etcdRelease" | "fairness" | "meters" | "memberAuth" | "isKv">;
+    Pick<ServiceEnvironment, "fairness" | "meters" | "memberAuth" | "isKv">;
   readonly registry: Registry;
   readonly audit: Pick<AuditLog, "recordRepeatable">;
   /** Whether a host name is one of this cluster's. */
@@ -115,7 +116,7 @@ async function answerPage(
     const { head, body } = await healthPage();
     exchange.answer(head, body);
   } else if (pathname === "/version") {
-    const { server, storage } = host.etcdRelease();
+    const { server, storage } = ETCD_3_7;
     exchange.answer(
       { status: 200, fields: { "content-type": "application/json" } },
       JSON.stringify({ etcdserver: server, etcdcluster: storage, storage }),

@@ -9,8 +9,8 @@ import { toHoldMessage, toSharedHold } from "./hold-messages.ts";
 const CALL_MS = 2000;
 
 /**
- * Sends holds to another member, and returns that member's holds. Returns null if the member is
- * down or runs a release without holds.
+ * Sends holds to another member, and returns that member's holds. Returns null if the member does
+ * not respond.
  */
 export async function exchangeHolds(
   peer: { readonly clusterId: string; readonly toNodeId: number; readonly address: string },

@@ -74,8 +74,7 @@ export interface MachinePort {
 
 /** The connections over which a member calls the others. */
 export interface ExchangePeers extends Disposable {
-  /** Resolves with null if the member runs an older release, which cannot take part. */
-  ask(nodeId: NodeId, indexes: readonly LogIndex[]): Promise<ExchangeAnswer | null>;
+  ask(nodeId: NodeId, indexes: readonly LogIndex[]): Promise<ExchangeAnswer>;
   /** Closes the connection to a member that has left the cluster. */
   forget(nodeId: NodeId): void;
 }

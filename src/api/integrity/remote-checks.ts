@@ -23,7 +23,6 @@ const SILENCE_MAX_MS = 60_000;
  * The largest accepted response from a peer. It exceeds the largest value that any member accepts.
  */
 const ANSWER_BYTES_MAX: number = 72 * 1024 * 1024;
-const UNIMPLEMENTED: number = RPC_CODE.UNIMPLEMENTED;
 const UNAVAILABLE: number = RPC_CODE.UNAVAILABLE;
 
 export interface RemoteMember {
@@ -94,12 +93,8 @@ async function call<Request, Response>(
     if (!isCallError(error)) {
       throw error;
     }
-    const message =
-      error.code === UNIMPLEMENTED
-        ? "it runs an older release, which cannot take part"
-        : error.details;
     const code = error.code === UNAVAILABLE ? RPC_CODE.UNAVAILABLE : RPC_CODE.FAILED_PRECONDITION;
-    throw new RpcError(code, message, { cause: error });
+    throw new RpcError(code, error.details, { cause: error });
   } finally {
     channel.close();
   }

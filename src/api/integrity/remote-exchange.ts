@@ -1,14 +1,13 @@
 import { MEMBER_CHECKS } from "../../gen/methods.ts";
 import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { callUnary, isCallError, tokenMetadata } from "../../grpc/unary-client.ts";
+import { callUnary, tokenMetadata } from "../../grpc/unary-client.ts";
 import type { LogIndex, NodeId } from "../../raft/types.ts";
 import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
 import { openMemberChannel } from "../member-channel.ts";
 import type { ExchangeAnswer, ExchangePeers, WriteDigest } from "./machine-port.ts";
 
 const CALL_MS = 5000;
-const UNIMPLEMENTED: number = RPC_CODE.UNIMPLEMENTED;
 
 export interface RemoteExchangeDependencies {
   /** Returns the `host:port` of a member's peer port, or null if it is not known. */
@@ -47,7 +46,7 @@ export class RemoteExchange implements ExchangePeers {
     }
   }
 
-  async ask(nodeId: NodeId, indexes: readonly LogIndex[]): Promise<ExchangeAnswer | null> {
+  async ask(nodeId: NodeId, indexes: readonly LogIndex[]): Promise<ExchangeAnswer> {
     const { signal } = this.#closing;
     signal.throwIfAborted();
     try {
@@ -65,9 +64,6 @@ export class RemoteExchange implements ExchangePeers {
         asked: response.asked.map(digestOf),
       };
     } catch (error) {
-      if (isCallError(error) && error.code === UNIMPLEMENTED) {
-        return null;
-      }
       // A new channel connects at once, whereas this one would wait for a growing backoff.
       this.forget(nodeId);
       throw error;

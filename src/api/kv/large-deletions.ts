@@ -1,4 +1,3 @@
-import { RaftError } from "../../core/errors.ts";
 import { isRefusal } from "../../grpc/rpc-error.ts";
 import {
   BEING_REMOVED,
@@ -38,9 +37,9 @@ export interface ProposalSteps {
 
 /**
  * Proposes a range deletion of any size. The ordinary `deleteRange` command is tried first, because
- * most deletions are small and members on older releases understand that command. If it is refused
- * for having too many keys, the deletion is proposed again as `deleteLargeRange`, which removes the
- * keys from storage in later steps.
+ * most deletions are small and need no count of their keys. If it is refused for having too many
+ * keys, the deletion is proposed again as `deleteLargeRange`, which removes the keys from storage
+ * in later steps.
  */
 export async function proposeDeletion(
   command: KvDeleteRangeCommand,
@@ -61,16 +60,13 @@ export async function proposeDeletion(
     }
     if (isRefusal(error, TOO_MANY_DELETED) || isRefusal(error, BEING_REMOVED)) {
       const { key, rangeEnd } = command;
-      return await proposeLargeDeletion({ key, rangeEnd }, { ...steps, refusal: error });
+      return await proposeLargeDeletion({ key, rangeEnd }, steps);
     }
     throw error;
   }
 }
 
-/**
- * Returns true if a deletion should be spread over several entries although one might hold it. All
- * members of a cluster that has users support the command for large deletions.
- */
+/** Returns true if a deletion should be spread over several entries although one might hold it. */
 function delaysNeighbours(command: KvDeleteRangeCommand, { machine }: ProposalSteps): boolean {
   return (
     !command.prevKv &&
@@ -80,34 +76,9 @@ function delaysNeighbours(command: KvDeleteRangeCommand, { machine }: ProposalSt
   );
 }
 
-/**
- * Proposes the next step of a large deletion. The step is short if several users share the cluster
- * and all members support that.
- */
-export async function proposeDeletionSweep(
-  machine: Pick<KvStateMachine, "auth">,
-  propose: (command: KvSweepCommand) => Promise<unknown>,
-): Promise<void> {
-  if (isShared(machine.auth.state)) {
-    try {
-      await propose({ type: "sweep", isShort: true });
-      return;
-    } catch (error) {
-      if (!isUnknownToMembers(error)) {
-        throw error;
-      }
-    }
-  }
-  await propose({ type: "sweep" });
-}
-
-/** Returns true if a command was refused because some member does not support its format. */
-export function isUnknownToMembers(error: unknown): boolean {
-  return (
-    error instanceof RaftError &&
-    error.detail.code === "STATE_MACHINE" &&
-    error.detail.rejection === "FAILED_PRECONDITION"
-  );
+/** Returns the next step of a large deletion, which is short if several users share the cluster. */
+export function nextSweep(machine: Pick<KvStateMachine, "auth">): KvSweepCommand {
+  return isShared(machine.auth.state) ? { type: "sweep", isShort: true } : { type: "sweep" };
 }
 
 /**
@@ -133,12 +104,11 @@ export async function proposeBehindDeletions(
 
 /**
  * Deletes a range that has too many keys for an ordinary deletion: counts the keys, and proposes a
- * `deleteLargeRange` command. If some member does not support that command yet and the caller
- * passed `steps.refusal` (the error with which the ordinary deletion failed), that error is thrown.
+ * `deleteLargeRange` command.
  */
 export async function proposeLargeDeletion(
   deletion: Omit<KvDeleteLargeRangeCommand, "type" | "counted">,
-  steps: ProposalSteps & { readonly refusal?: unknown },
+  steps: ProposalSteps,
 ): Promise<ProposedCommand> {
   const { key, rangeEnd } = deletion;
   const { machine, call } = steps;
@@ -153,9 +123,6 @@ export async function proposeLargeDeletion(
       const command = { type: "deleteLargeRange", ...deletion, counted } as const;
       return await proposeBehindDeletions(command, steps);
     } catch (error) {
-      if (error instanceof RaftError && error.code === "STATE_MACHINE" && "refusal" in steps) {
-        throw steps.refusal;
-      }
       if (!isRefusal(error, COUNTED_TOO_LONG_AGO)) {
         throw error;
       }
@@ -179,7 +146,7 @@ async function removeDeleted({
   while (machine.settledRevision() < machine.revision()) {
     call.signal.throwIfAborted();
     try {
-      await proposeDeletionSweep(machine, propose);
+      await propose(nextSweep(machine));
     } catch {
       throw refusal;
     }

@@ -17,11 +17,7 @@ import {
 } from "../../state-machine/kv/writing/prepared-compares.ts";
 import { mayReadMuch } from "../../state-machine/kv/writing/read-cost.ts";
 import { txnTooLarge } from "../../state-machine/kv/writing/txn-steps.ts";
-import {
-  isUnknownToMembers,
-  type ProposalSteps,
-  proposeBehindDeletions,
-} from "./large-deletions.ts";
+import { type ProposalSteps, proposeBehindDeletions } from "./large-deletions.ts";
 import { type ProposedCommand, checkProposable } from "../propose-command.ts";
 import { rejectionError } from "../status.ts";
 import { isShared } from "../tenants/work-share.ts";
@@ -45,10 +41,8 @@ export interface TxnSteps extends ProposalSteps {
 
 /**
  * Proposes a writing transaction, using the first variant of the log command whose size limits it
- * fits. Most transactions fit the ordinary variant, which members on older releases understand. The
- * variant for large transactions makes a downgrade to an older release impossible, so it is
- * proposed only if it is likely to succeed. Proposing again is safe, because a refused transaction
- * has changed nothing.
+ * fits. The variants have different limits, so their order decides which transactions succeed.
+ * Proposing again is safe, because a refused transaction has changed nothing.
  */
 export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promise<ProposedCommand> {
   // The stricter limits on reads protect a user's neighbours, so the only user of a cluster keeps
@@ -60,12 +54,10 @@ export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promis
       throw rejectionError(tooCostly.code, tooCostly.message);
     }
   }
-  const refusal = whyNotPropose(command);
-  if (refusal !== null) {
+  if (whyNotPropose(command) !== null) {
     const large = { ...command, ...LARGE_TXN };
     checkProposable(large);
-    const error = rejectionError(refusal.code, refusal.message);
-    return await proposeLarge(large, { ...steps, refusal: error });
+    return await proposeVariant(large, steps);
   }
   try {
     return await proposeVariant(command, steps);
@@ -77,25 +69,7 @@ export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promis
     if (form === null) {
       throw error;
     }
-    return form.isLarge === true
-      ? await proposeLarge(form, { ...steps, refusal: error })
-      : await proposeVariant(form, steps);
-  }
-}
-
-/**
- * Proposes a transaction with the variant of the log command that has higher size limits. If some
- * member does not support that variant yet, throws `steps.refusal`, the error that says why the
- * transaction is too large for the ordinary variant.
- */
-async function proposeLarge(
-  command: KvTxnCommand,
-  steps: TxnSteps & { readonly refusal: unknown },
-): Promise<ProposedCommand> {
-  try {
-    return await proposeVariant(command, steps);
-  } catch (error) {
-    throw isUnknownToMembers(error) ? steps.refusal : error;
+    return await proposeVariant(form, steps);
   }
 }
 
@@ -113,8 +87,7 @@ function isOfRange({ rangeEnd }: KvCompare): boolean {
 /**
  * Proposes a transaction with range compares. Large ranges are read here, with pauses, so that the
  * members need not read them while they apply the entry. The transaction is proposed unchanged if
- * its ranges are small, if a member does not support prepared transactions, or if every
- * preparation was outdated by the time it was applied.
+ * its ranges are small, or if every preparation was outdated by the time it was applied.
  */
 async function proposePrepared(command: KvTxnCommand, steps: TxnSteps): Promise<ProposedCommand> {
   let prepared = await prepare(command, steps);
@@ -122,9 +95,6 @@ async function proposePrepared(command: KvTxnCommand, steps: TxnSteps): Promise<
     try {
       return await proposeBehindDeletions(prepared.txn, steps);
     } catch (error) {
-      if (isUnknownToMembers(error)) {
-        break;
-      }
       if (!(error instanceof RpcError && error.message === PREPARED_TOO_LONG_AGO.message)) {
         throw error;
       }

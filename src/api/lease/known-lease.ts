@@ -4,9 +4,8 @@ import type { ServedNode } from "../served-node.ts";
 
 /**
  * Returns false if the lease certainly does not exist, as confirmed by a linearizable read. Callers
- * then neither propose a command for the lease nor ask the leader about it. In a cluster that has
- * never granted a lease, doing so would start the use of leases, which makes a downgrade to an
- * older release impossible.
+ * then neither propose a command for the lease nor ask the leader about it, so a client that keeps
+ * using an expired lease causes no writes.
  */
 export async function isLeaseKnown(
   id: LeaseId,

@@ -1,6 +1,6 @@
 import { etcdserverpb } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import type { EtcdRelease } from "../etcd-version.ts";
+import { ETCD_3_7 } from "../etcd-version.ts";
 
 const { DowngradeAction } = etcdserverpb.DowngradeRequest;
 const VERSION = /^\d+\.\d+(?:\.\d+(?:[-+][0-9A-Za-z.+-]+)?)?$/;
@@ -13,16 +13,13 @@ const VERSION = /^\d+\.\d+(?:\.\d+(?:[-+][0-9A-Za-z.+-]+)?)?$/;
  * @returns the cluster's version.
  * @throws RpcError with etcd's texts.
  */
-export function answerDowngrade(
-  request: {
-    readonly action: etcdserverpb.DowngradeRequest.DowngradeAction;
-    readonly version: string;
-  },
-  { cluster }: Pick<EtcdRelease, "cluster">,
-): string {
+export function answerDowngrade(request: {
+  readonly action: etcdserverpb.DowngradeRequest.DowngradeAction;
+  readonly version: string;
+}): string {
   switch (request.action) {
     case DowngradeAction.CANCEL:
-      return cluster;
+      return ETCD_3_7.cluster;
     case DowngradeAction.VALIDATE:
     case DowngradeAction.ENABLE:
       throw new RpcError(

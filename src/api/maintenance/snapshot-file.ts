@@ -25,8 +25,8 @@ export const SNAPSHOT_LENGTH_BYTES = 4;
 export const SNAPSHOT_MAGIC = "raftcluster snapshot ";
 export const SNAPSHOT_FILE_FORMAT = 1;
 /**
- * The format of a custom state machine's snapshot. It has the same layout, and its own number makes
- * older releases refuse the file, which they would take for keys and values.
+ * The format of a custom state machine's snapshot. It has the same layout, and its own number keeps
+ * the file from being taken for keys and values.
  */
 export const SNAPSHOT_FILE_FORMAT_CUSTOM = 2;
 export const SNAPSHOT_CHUNK_BYTES: number = 64 * 1024;

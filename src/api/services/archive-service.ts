@@ -3,7 +3,6 @@ import { ARCHIVE } from "../../gen/methods.ts";
 import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
-import { formatVersionOfBackup } from "../../model/format-versions.ts";
 import { asBuffer, compareBytes } from "../../state-machine/bytes.ts";
 import { authWrites } from "../../state-machine/kv/auth/auth-rows.ts";
 import { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
@@ -73,7 +72,7 @@ async function observe(
   return {
     clusterId,
     revision,
-    formatVersion: formatVersionOfBackup(formats.used),
+    formatVersion: formats.used,
     usersVersion: version,
     users: isKnown ? [] : [...rows],
     leases,

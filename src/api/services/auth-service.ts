@@ -282,8 +282,7 @@ class AuthService {
   /**
    * Checks a change to users or roles before it is proposed. Throws if the change would be refused,
    * returns a response header if it would have no effect, and returns null if it must be proposed.
-   * Useless changes are kept out of the log because the first log entry about users, even a refused
-   * one, makes a downgrade to an older release impossible.
+   * Useless changes are kept out of the log because each entry costs a write on every member.
    */
   async #checkChange(change: AuthChange, context: RpcContext): Promise<Header | null> {
     const { machine } = runningKv(this.#dependencies.access);

@@ -1,8 +1,6 @@
 import { SPACES } from "../../gen/methods.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
-import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
-import { isClosedFor } from "../../model/closure.ts";
 import { type KeyspaceCommand, type KeyspaceFacts, WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 import { storedGate } from "../../state-machine/kv/auth/auth-rows.ts";
 import { userOfTenant } from "../../state-machine/kv/auth/managed-users.ts";
@@ -16,7 +14,6 @@ import { proposeCommand } from "../propose-command.ts";
 import { etcdClusterId, ResponseHeaders } from "../response-header.ts";
 import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
 import { toClose, toCopy, toDescription, toOpen } from "../keyspaces/keyspace-messages.ts";
-import { passFormatLimit } from "../pass-format-limit.ts";
 import { toEtcdStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
@@ -45,9 +42,6 @@ function createKeyspacesService(environment: ServiceEnvironment): RpcService {
       if (lease.ttl > 0) {
         checkLeaseGrant(lease, running);
       }
-    }
-    if (command.type === "closeSpace" && !isClosedFor(command, "copying")) {
-      await passFormatLimit(running.node, FORMAT_VERSION_KEYSPACES, context);
     }
     try {
       return (await proposeCommand(command, context, { node: running.node, headers })).result;
@@ -91,7 +85,7 @@ async function describe(
     throw new RpcError(RPC_CODE.NOT_FOUND, `there is no tenant ${shown}`);
   }
   const user = userOfTenant(auth.users, keyspace);
-  const { clusterId, formats } = node.status();
+  const { clusterId } = node.status();
   const { spareBytes, earlierClusterIds = [] } = environment.control.status();
   return {
     // The gate in memory may be ahead of the stored progress, so both are read from one view.
@@ -108,7 +102,7 @@ async function describe(
     clusterId: etcdClusterId(clusterId),
     earlierClusterIds: earlierClusterIds.filter((id) => id !== clusterId).map(etcdClusterId),
     isClusterClosed: auth.gateOf(WHOLE_KEYSPACE).state !== "open",
-    isSupported: Math.max(formats.used, formats.knownByAll) >= FORMAT_VERSION_KEYSPACES,
+    isSupported: true,
     authMode: auth.mode,
     requestBytesMax: environment.requestBytesMax,
     limitBytes: user === null ? 0 : auth.limitsOf(user).storageBytes,

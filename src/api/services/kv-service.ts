@@ -357,8 +357,7 @@ class KvService {
 
   /**
    * Throws for an invalid compaction before it is proposed. The state machine would refuse it too,
-   * but proposing any compaction requires that all members support compactions, and makes a
-   * downgrade to an older release impossible.
+   * but only after every member has written it to its log.
    */
   async #checkCompaction(revision: number, context: RpcContext): Promise<void> {
     const { node, machine } = runningKv(this.#dependencies.access);

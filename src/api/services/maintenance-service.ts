@@ -8,14 +8,13 @@ import {
   streamMethod,
   unaryMethod,
 } from "../../grpc/rpc.ts";
-import { formatVersionOfBackup } from "../../model/format-versions.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { alarmOfFullVolumes } from "../../storage/space/full-volume.ts";
 import { tenantOfCaller } from "../../model/caller.ts";
 import { type Clock, yieldToIo } from "../../utils/clock.ts";
 import type { AdminToken } from "../admin-token.ts";
 import { checkRoot } from "../auth/key-rights.ts";
-import type { EtcdRelease } from "../etcd-version.ts";
+import { ETCD_3_7 } from "../etcd-version.ts";
 import { alarmText, shortMembers, toAlarm } from "../maintenance/alarms.ts";
 import { answerDowngrade } from "../maintenance/downgrade.ts";
 import { tellTimeIfAsked } from "../maintenance/tell-time.ts";
@@ -48,7 +47,6 @@ export interface MaintenanceDependencies {
    * clients have reached the limit on concurrent downloads.
    */
   readonly token: Pick<AdminToken, "accepts">;
-  readonly etcdRelease: () => EtcdRelease;
   readonly meters: Pick<UserMeters, "of">;
   readonly requestBytesMax: number;
 }
@@ -87,7 +85,7 @@ export function createMaintenanceService(
       ),
       unaryMethod(MAINTENANCE.Downgrade, async (request) => ({
         header: service.header(),
-        version: answerDowngrade(request, dependencies.etcdRelease()),
+        version: answerDowngrade(request),
       })),
     ],
   };
@@ -148,12 +146,11 @@ class MaintenanceService {
   #status(): etcdserverpb.StatusResponse.$Shape {
     const header = this.header();
     const status = runningKv(this.#dependencies.access).node.status();
-    const release = this.#dependencies.etcdRelease();
     const { diskBytes, quotaBytes } = this.#dependencies.control.status();
     return {
       header,
-      version: release.server,
-      storageVersion: release.storage,
+      version: ETCD_3_7.server,
+      storageVersion: ETCD_3_7.storage,
       dbSize: diskBytes,
       // RocksDB deletes unused files, so the database size "in use" equals the total size.
       dbSizeInUse: diskBytes,
@@ -286,7 +283,7 @@ class MaintenanceService {
     });
     const head = {
       header: this.#headers.create(node, { revision, term: null }),
-      version: this.#dependencies.etcdRelease().storage,
+      version: ETCD_3_7.storage,
     };
     // Wait until the node reports the snapshot's index as applied. A batch of log entries that is
     // written but not yet reported may be the first to use a newer data format version, which the
@@ -298,7 +295,7 @@ class MaintenanceService {
     const pieces = snapshotFile(
       {
         program: this.#version,
-        formatVersion: formatVersionOfBackup(formats.used),
+        formatVersion: formats.used,
         clusterId,
         revision,
       },

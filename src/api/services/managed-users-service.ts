@@ -18,12 +18,10 @@ import type { KvCommand } from "../../state-machine/kv/commands/operations.ts";
 import { prefixBounds, toKeyBounds } from "../../state-machine/kv/rows/key-bounds.ts";
 import { assert } from "../../utils/assert.ts";
 import { CLUSTER } from "../../model/caller.ts";
-import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
 import { closureOf, entriesFor, storedClosure, withReason } from "../../model/closure.ts";
 import { WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 import { passwordIdOf } from "../auth/password-hashes.ts";
 import { Passwords } from "../auth/passwords.ts";
-import { passFormatLimit } from "../pass-format-limit.ts";
 import { proposeLargeDeletion } from "../kv/large-deletions.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { type ProposedCommand, proposeCommand } from "../propose-command.ts";
@@ -140,8 +138,8 @@ class ManagedUsersService {
 
   /**
    * Applies a change to the users that the Kubernetes operator manages. A change without effect is
-   * not proposed, because the first such log entry makes a downgrade to an older release
-   * impossible.
+   * not proposed, because the operator repeats its calls, and each entry costs a write on every
+   * member.
    */
   async change(change: ManagedChange, context: RpcContext): Promise<object> {
     const state = await this.#read(context);
@@ -172,8 +170,6 @@ class ManagedUsersService {
     if (present.reasons.includes("suspended") === request.isSuspended && isStored) {
       return {};
     }
-    const { node } = runningKv(this.#dependencies.access);
-    await passFormatLimit(node, FORMAT_VERSION_KEYSPACES, context);
     // A suspension ends no copy, so it takes one entry, and only a copy has steps.
     const [entry] = entriesFor({ ...gate, space, step: 0 }, wanted);
     await this.#propose(entry, context);

@@ -173,7 +173,7 @@ export class TenantTranslation {
     }
     const stored = { ...operand, number: this.lease(operand.number) };
     // The mapping of lease ids keeps equality and the sign. Only other compares need the secret,
-    // which members of older releases cannot apply.
+    // and with it format version 14.
     const needsSecret = (result === "less" || result === "greater") && operand.number !== 0;
     return {
       ...compare,

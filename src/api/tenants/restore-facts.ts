@@ -8,7 +8,7 @@ import type { UserMeters } from "./user-meters.ts";
 /**
  * The name of the gRPC trailer in which a `Status` response reports a tenant's limits and usage as
  * JSON, for a restore of that tenant's keys from a backup. It is sent only if the request's
- * metadata names a tenant. Releases up to 0.3.0 do not send it.
+ * metadata names a tenant.
  */
 export const RESTORE_FACTS_TRAILER = "raft-tenant-facts";
 

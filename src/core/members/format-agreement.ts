@@ -9,7 +9,11 @@ import {
 } from "../../raft/index.ts";
 import type { Storage } from "../../storage/types.ts";
 import type { Transport } from "../../transport/types.ts";
-import { FORMAT_VERSION_FIRST, FORMAT_VERSIONS } from "../../model/format-versions.ts";
+import {
+  FORMAT_VERSION_FIRST,
+  FORMAT_VERSIONS,
+  PEER_FORMAT_MIN,
+} from "../../model/format-versions.ts";
 import { RaftError } from "../errors.ts";
 import type { RaftNodeOptions } from "../node-options.ts";
 import { memberIds } from "./member-book.ts";
@@ -68,7 +72,8 @@ export class FormatAgreement {
     dependencies: FormatAgreementDependencies,
   ) {
     this.#nodeId = options.nodeId;
-    this.#limit = () => options.formatLimit?.() || Infinity;
+    // A lower limit could only serve a downgrade to a release that is not accepted as a peer.
+    this.#limit = () => Math.max(PEER_FORMAT_MIN, options.formatLimit?.() || Infinity);
     this.#dependencies = dependencies;
   }
 
@@ -81,10 +86,10 @@ export class FormatAgreement {
 
   /**
    * The newest format version that all members, including learners, have reported to support. A
-   * member that is not connected counts as supporting only the oldest version.
+   * member that is not connected counts as supporting only what every peer must support.
    */
   get knownByAll(): number {
-    const known = this.#members().map((nodeId) => this.knownBy(nodeId) ?? FORMAT_VERSION_FIRST);
+    const known = this.#members().map((nodeId) => this.knownBy(nodeId) ?? PEER_FORMAT_MIN);
     return Math.max(this.used, Math.min(FORMAT_VERSIONS.max, ...known));
   }
 
@@ -169,12 +174,14 @@ export class FormatAgreement {
   #checkKnown(version: number): void {
     const lacking = this.#members().flatMap((nodeId) => {
       const known = this.knownBy(nodeId);
-      if (known === null) {
-        return [`node ${nodeId} does not respond: start it, or remove it from the cluster`];
+      if ((known ?? PEER_FORMAT_MIN) >= version) {
+        return [];
       }
-      return known < version
-        ? [`node ${nodeId} knows up to ${known}: upgrade it to the version of node ${this.#nodeId}`]
-        : [];
+      return known === null
+        ? [`node ${nodeId} does not respond: start it, or remove it from the cluster`]
+        : [
+            `node ${nodeId} knows up to ${known}: upgrade it to the version of node ${this.#nodeId}`,
+          ];
     });
     if (lacking.length > 0) {
       throw new RaftError(

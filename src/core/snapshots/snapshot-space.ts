@@ -4,7 +4,6 @@ import { FULL_VOLUME_EVENTS, noSpaceForSnapshot } from "../../storage/space/full
 import type { Storage } from "../../storage/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { CrashPointHook } from "../../utils/crash-point.ts";
-import { FORMAT_VERSION_MISSING_STATE } from "../../model/format-versions.ts";
 import type { Logger } from "../../utils/logger.ts";
 import type { NodeCrashPoint } from "../crash-points.ts";
 import { RaftError } from "../errors.ts";
@@ -28,8 +27,6 @@ const WAITS_MAX = 50;
 export interface SnapshotSpaceDependencies {
   readonly storage: Pick<Storage, "space" | "appliedIndex" | "giveUpState" | "isStateMissing">;
   readonly core: { giveUpState(): StepResult };
-  /** Provides the newest data format version that all members support. */
-  readonly formats: { readonly usable: number };
   /** Runs a task in the run loop, at a moment when nothing else is being written. */
   readonly loopTasks: (task: () => Promise<void>) => Promise<void>;
   readonly crashPoint: CrashPointHook<NodeCrashPoint>;
@@ -102,12 +99,11 @@ export class SnapshotSpace {
    * for an incoming snapshot.
    */
   get #isKept(): boolean {
-    const { storage, formats } = this.#dependencies;
+    const { storage } = this.#dependencies;
     return (
       this.#mayGiveUpState &&
       storage.giveUpState !== undefined &&
-      storage.isStateMissing?.() === false &&
-      formats.usable >= FORMAT_VERSION_MISSING_STATE
+      storage.isStateMissing?.() === false
     );
   }
 
@@ -141,15 +137,12 @@ export class SnapshotSpace {
   }
 
   #advice(): string {
-    const { storage, formats } = this.#dependencies;
+    const { storage } = this.#dependencies;
     if (this.#isKept) {
       return "this member gives up its outdated state to make space, if that is still necessary";
     }
-    if (storage.isStateMissing?.() === true) {
-      return "wait until the space of the old state is free, or enlarge the volume";
-    }
-    return this.#mayGiveUpState && formats.usable < FORMAT_VERSION_MISSING_STATE
-      ? `enlarge the volume, or start all members and upgrade them to format version ${FORMAT_VERSION_MISSING_STATE}: then this one can give up its outdated state first`
+    return storage.isStateMissing?.() === true
+      ? "wait until the space of the old state is free, or enlarge the volume"
       : "enlarge the volume";
   }
 

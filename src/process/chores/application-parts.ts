@@ -1,8 +1,4 @@
-import {
-  FORMAT_VERSION_CHECKS,
-  FORMAT_VERSION_STAMPS,
-  FORMAT_VERSION_STORED_INDEXES,
-} from "../../model/format-versions.ts";
+import { FORMAT_VERSION_STORED_INDEXES } from "../../model/format-versions.ts";
 import type { RaftNode } from "../../node.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
@@ -33,22 +29,17 @@ export function createApplicationParts(
 ): ApplicationParts {
   const { rules, rows } = dependencies;
   const application = new Application(options, dependencies);
-  const switchTo = (version: number): FormatSwitch =>
-    new FormatSwitch({ version, delayMs: options.newFormatsAfterMs }, dependencies);
   const chores: Disposable[] = [];
   if (rules !== null) {
     const encode = (version: number): Uint8Array | null => application.encodeSwitch(rules, version);
     chores.push(new RulesSwitch({ ...dependencies, rules, encode }));
   }
   if (rows !== null) {
-    chores.push(switchTo(FORMAT_VERSION_STAMPS), new TimerFiring({ ...dependencies, application }));
+    chores.push(new TimerFiring({ ...dependencies, application }));
   }
   if (rows?.administration !== undefined) {
     const { administration } = rows;
-    chores.push(
-      buildIndexes({ ...dependencies, administration }),
-      switchTo(FORMAT_VERSION_STORED_INDEXES),
-    );
+    chores.push(buildIndexes({ ...dependencies, administration }));
     const warning = whyIndexesMayDiffer({
       declared: administration.declaredIndexes,
       resolvesIndexes: administration.resolvesIndexes === true,
@@ -59,9 +50,12 @@ export function createApplicationParts(
       dependencies.logger.warn(warning);
     }
   }
-  // Every machine that has sessions needs this version, which gives them owners.
+  // The formats of custom state machines concern stamps and sessions, which an own store lacks.
   if (!options.keepsOwnStore) {
-    chores.push(switchTo(FORMAT_VERSION_CHECKS));
+    const delayMs = options.newFormatsAfterMs;
+    chores.push(
+      new FormatSwitch({ version: FORMAT_VERSION_STORED_INDEXES, delayMs }, dependencies),
+    );
   }
   return { application, chores };
 }

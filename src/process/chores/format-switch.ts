@@ -14,13 +14,6 @@ const PAUSE_MS = 30_000;
 export interface FormatSwitchOptions {
   readonly version: number;
   readonly delayMs: number;
-  /** If this is given, the switch also waits until it returns true. */
-  readonly isNeeded?: () => boolean;
-  /**
-   * True if this process has created the cluster, which therefore has no older release to go back
-   * to. It switches without a delay, even as a follower, unless it has seen an older member.
-   */
-  readonly isFounder?: boolean;
 }
 
 export interface FormatSwitchDependencies {
@@ -48,11 +41,9 @@ export class FormatSwitch implements Disposable {
   #seenOlderAtMs: number;
 
   constructor(options: FormatSwitchOptions, dependencies: FormatSwitchDependencies) {
-    const { node, clock } = dependencies;
-    const { isFounder = false } = options;
     this.#options = options;
     this.#dependencies = dependencies;
-    this.#seenOlderAtMs = isFounder ? -Infinity : clock.now();
+    this.#seenOlderAtMs = dependencies.clock.now();
     this.#chore = new LeaderChore(
       {
         pollIntervalMs: POLL_INTERVAL_MS,
@@ -60,7 +51,7 @@ export class FormatSwitch implements Disposable {
         poll: (atMs) => this.#poll(atMs),
         logFailure: (err) => this.#logRefusal(err),
       },
-      { clock, node: { isLeader: () => isFounder || node.isLeader() } },
+      dependencies,
     );
   }
 
@@ -69,7 +60,7 @@ export class FormatSwitch implements Disposable {
   }
 
   #poll(atMs: number): ChoreProposal | null {
-    const { version, delayMs, isNeeded } = this.#options;
+    const { version, delayMs } = this.#options;
     const { used, known } = this.#dependencies.node.status().formats;
     if (used >= version) {
       // A cluster never returns to an older format.
@@ -83,7 +74,7 @@ export class FormatSwitch implements Disposable {
       this.#seenOlderAtMs = atMs;
     }
     const isDue = atMs - this.#seenOlderAtMs >= delayMs;
-    return isDue && (isNeeded?.() ?? true) ? (call) => this.#switch(call) : null;
+    return isDue ? (call) => this.#switch(call) : null;
   }
 
   async #switch(call: { readonly deadlineMs: number }): Promise<void> {

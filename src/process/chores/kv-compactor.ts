@@ -26,7 +26,7 @@ import { type ChoreProposal, LeaderChore } from "./leader-chore.ts";
 
 const POLL_INTERVAL_MS = 1000;
 /**
- * How long to wait after a refused compaction, for example because a member runs an older release.
+ * How long to wait after a refused compaction, so that the log does not fill with refusals.
  */
 const PAUSE_MS = 30_000;
 /**

@@ -1,4 +1,4 @@
-import { proposeDeletionSweep } from "../../api/kv/large-deletions.ts";
+import { nextSweep } from "../../api/kv/large-deletions.ts";
 import { isShared } from "../../api/tenants/work-share.ts";
 import { RaftError } from "../../core/errors.ts";
 import type { RaftNode } from "../../node.ts";
@@ -161,9 +161,7 @@ export class KvSweeper implements Disposable {
         }
         const changeCount = machine.changeCount();
         const startMs = clock.now();
-        await (this.#isUrgent
-          ? proposeDeletionSweep(machine, propose)
-          : propose({ type: "sweep" }));
+        await (this.#isUrgent ? propose(nextSweep(machine)) : propose({ type: "sweep" }));
         if (this.#isDue && !this.#isUrgent && machine.changeCount() > changeCount) {
           this.#beginPause(changeCount);
           return;

@@ -1,4 +1,4 @@
-/** Small files that a member keeps beside its database. RocksDB and older releases ignore them. */
+/** Small files that a member keeps beside its database. RocksDB ignores them. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { writeDurably } from "../../utils/durable-file.ts";

@@ -16,9 +16,6 @@ import { mayBeDebugged } from "../../utils/debugging.ts";
 
 /** How long one attempt to prepare the cluster for stamps may take. */
 const PREPARE_MS_MAX = 10_000;
-/** How long the first members of a cluster wait to learn which releases the others run. */
-const FOUNDERS_WAIT_MS = 3000;
-const FOUNDERS_POLL_MS = 20;
 /**
  * The speed of the cluster's time while it is ahead of the wall clock, as after that clock was set
  * back. Standing still would stop all timers, and at full speed it would stay ahead for ever.
@@ -57,17 +54,15 @@ export class Application implements ApplicationPort {
   readonly rows: RowInspection | null;
   readonly queryLimits: ApplicationPort["queryLimits"];
   readonly #canBeStamped: boolean;
-  /** Unlike `#isFounder`, this stays true if another member was late. */
-  readonly #hasFounded: boolean;
+  /**
+   * True if this process has just founded the cluster. Embedded members found it with the first
+   * format, but it uses stamps and the newest format from its first command.
+   */
+  readonly #isFounder: boolean;
   readonly #dependencies: ApplicationDependencies;
   /** The latest time that was seen in the state, and when that was on the monotonic clock. */
   #seen = { timeMs: 0, atMs: 0 };
   #preparing: Promise<void> | null = null;
-  /**
-   * True if this process has just founded the cluster, perhaps together with members of an older
-   * release. Unless that is so, the cluster uses stamps from its first command.
-   */
-  #isFounder: boolean;
 
   /** This must be called before the node runs, while the log of a new cluster is still empty. */
   constructor(options: ApplicationOptions, dependencies: ApplicationDependencies) {
@@ -80,7 +75,6 @@ export class Application implements ApplicationPort {
       this.rows !== null &&
       lastIndex === INITIAL_SNAPSHOT_INDEX &&
       confState.voters.includes(nodeId);
-    this.#hasFounded = this.#isFounder;
     const timeoutMs = mayBeDebugged() ? 0 : 1000 * (options.queryTimeoutSeconds ?? 0);
     this.queryLimits = { timeoutMs, watch: dependencies.queryWatch };
   }
@@ -98,7 +92,7 @@ export class Application implements ApplicationPort {
 
   async openSession(call: StampedCall): Promise<Uint8Array> {
     // A new cluster chooses its format with its first entry, and a session must not come before it.
-    while (this.#hasFounded && !this.#hasBegun() && this.#usesStamps(call.caller)) {
+    while (this.#isFounder && !this.#hasBegun() && this.#usesStamps(call.caller)) {
       await this.#whenPrepared(call);
     }
     const { random = Math.random, formatUsed } = this.#dependencies;
@@ -108,23 +102,17 @@ export class Application implements ApplicationPort {
   }
 
   /**
-   * Returns the bytes to propose for a switch of the rules. If all members support stamps, it gets
-   * one, so that the new version of a module can rely on them from its first command. Returns null
-   * while this member does not know the time, or cannot describe that version.
+   * Returns the bytes to propose for a switch of the rules. It gets a stamp, so that the new version
+   * of a module can rely on stamps from its first command. Returns null while this member does not
+   * know the time, or cannot describe that version.
    */
   encodeSwitch(rules: RulesVersions, version: number): Uint8Array | null {
-    const { usable } = this.#dependencies.node.status().formats;
-    if (this.rows !== null && usable >= FORMAT_VERSION_CHECKS) {
-      // A switch carries the limit and the indexes of its version, which a later module lacks.
-      const formatMin = this.#hasIndexes() ? FORMAT_VERSION_CHECKS : 0;
-      return version < rules.known ? null : this.#stampSwitch(rules, { version, formatMin });
+    if (this.rows === null) {
+      return rules.switchTo(version);
     }
-    if (this.#hasIndexes()) {
-      return null;
-    }
-    return this.rows !== null && usable >= FORMAT_VERSION_STAMPS
-      ? this.#stampSwitch(rules, { version, formatMin: 0 })
-      : rules.switchTo(version);
+    // A switch carries the limit and the indexes of its version, which a later module lacks.
+    const formatMin = this.#hasIndexes() ? FORMAT_VERSION_CHECKS : 0;
+    return version < rules.known ? null : this.#stampSwitch(rules, { version, formatMin });
   }
 
   /** Returns a stamp of the format version that the cluster uses. */
@@ -165,9 +153,6 @@ export class Application implements ApplicationPort {
       return;
     }
     await node.read(call);
-    if (this.#isFounder) {
-      this.#isFounder = await this.#allSupportStamps();
-    }
     if (this.#hasBegun() || !this.#usesStamps(call.caller ?? null)) {
       return;
     }
@@ -178,11 +163,9 @@ export class Application implements ApplicationPort {
       member.nodeId === nodeId ? rules.known : (knownBy(member.nodeId) ?? absent),
     );
     const shared = Math.max(rules.used(), Math.min(rules.known, ...known));
-    const allHaveChecks = formats.usable >= FORMAT_VERSION_CHECKS;
-    const version = shared < rules.known && allHaveChecks ? rules.used() : shared;
-    const isNew = this.#hasFounded && allHaveChecks;
+    const version = shared < rules.known ? rules.used() : shared;
     const needed = version === rules.known && this.#hasIndexes() ? FORMAT_VERSION_CHECKS : 0;
-    const formatMin = isNew ? formats.usable : needed;
+    const formatMin = this.#isFounder ? formats.usable : needed;
     const stamped = this.#stampSwitch(rules, { version, formatMin });
     if (stamped !== null) {
       await node.propose(stamped, call);
@@ -203,19 +186,6 @@ export class Application implements ApplicationPort {
     return stamp && encodeStamped(stamp, rules.switchTo(version, stamp));
   }
 
-  async #allSupportStamps(): Promise<boolean> {
-    const { node, clock } = this.#dependencies;
-    const endMs = clock.now() + FOUNDERS_WAIT_MS;
-    for (;;) {
-      const { known, usable } = node.status().formats;
-      const isKnown = usable >= FORMAT_VERSION_STAMPS || ![...known.values()].includes(null);
-      if (isKnown || clock.now() >= endMs) {
-        return usable >= FORMAT_VERSION_STAMPS;
-      }
-      await new Promise<void>((resolve) => void clock.after(FOUNDERS_POLL_MS, resolve));
-    }
-  }
-
   /** Indexes need format version 18, so such a module does not wait for the downgrade window. */
   #hasIndexes(): boolean {
     return (this.rows?.administration?.declaredIndexes.length ?? 0) > 0;
@@ -226,16 +196,12 @@ export class Application implements ApplicationPort {
   }
 
   #usesStamps(caller: string | null): boolean {
-    const { formatUsed, node } = this.#dependencies;
-    if (!this.#canBeStamped) {
-      return false;
-    }
-    // A caller's name must not make commands fail in the middle of an upgrade.
     return (
-      formatUsed() >= FORMAT_VERSION_STAMPS ||
-      this.#isFounder ||
-      this.rows?.needsStamps === true ||
-      (caller !== null && node.status().formats.usable >= FORMAT_VERSION_STAMPS)
+      this.#canBeStamped &&
+      (this.#dependencies.formatUsed() >= FORMAT_VERSION_STAMPS ||
+        this.#isFounder ||
+        this.rows?.needsStamps === true ||
+        caller !== null)
     );
   }
 

@@ -234,7 +234,7 @@ export class AbandonedClusters {
       });
     }
     // A list that is missing from the file counts as empty. That is normal for `givenUp` (the
-    // cancelled recoveries), which older releases do not write.
+    // cancelled recoveries), which the files of early releases lack.
     return { told: told ?? [], heard: heard ?? [], left: left ?? [], givenUp: givenUp ?? [] };
   }
 

@@ -117,11 +117,9 @@ export class RestoredStart {
       return initial === null || rows === null ? initial : { ...initial, rows };
     }
     const { index } = this.#restored;
-    // The store adds the format version of the backup, so that a downgrade stays possible.
-    const { formatVersion: _ofNewClusters, ...book } = initial.memberBook;
     return {
       metadata: { ...initial.metadata, index },
-      memberBook: { ...book, configurationIndex: index },
+      memberBook: { ...initial.memberBook, configurationIndex: index },
     };
   }
 

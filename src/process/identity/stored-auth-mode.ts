@@ -10,7 +10,7 @@ import { errorText } from "../../utils/thrown.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 import { mayExist } from "../../utils/missing-file.ts";
 
-/** RocksDB and older releases ignore this file in the data folder. */
+/** RocksDB ignores this file in the data folder. */
 const FILE_NAME = "auth-mode";
 
 /**

@@ -195,7 +195,7 @@ export class MemberExchange {
       const questions = writes.questions();
       const sentMs = clock.now();
       const answer = await peers.ask(nodeId, questions);
-      if (answer === null || this.#isClosed) {
+      if (this.#isClosed) {
         return;
       }
       this.#time.record(nodeId, answer, sentMs);

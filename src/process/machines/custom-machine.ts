@@ -38,7 +38,7 @@ export function customKind(choice: CustomChoice): MachineKind {
   return {
     hasKeys: false,
     hasValueFiles: false,
-    firstFormatVersion: FORMAT_VERSION_STORED_INDEXES,
+    baseFormatVersion: FORMAT_VERSION_STORED_INDEXES,
     raised: "index",
     carriesAccess: false,
     async load() {

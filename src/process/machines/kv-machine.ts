@@ -2,9 +2,7 @@ import { createNodeLeases } from "../../api/lease/node-leases.ts";
 import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "../../api/maintenance/snapshot-file.ts";
 import {
   FORMAT_VERSION_CHECKPOINTS,
-  FORMAT_VERSION_VALUE_FILES,
   FORMAT_VERSION_VALUES_ONCE,
-  formatVersionOfBackup,
 } from "../../model/format-versions.ts";
 import { whyNotContinued } from "../../model/saved-machine.ts";
 import type { RaftNode } from "../../node.ts";
@@ -12,8 +10,6 @@ import { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { hideSessionRows } from "../../state-machine/sessions/session-rows.ts";
 import { SessionStateMachine } from "../../state-machine/sessions/session-state-machine.ts";
 import type { GrpcTransport } from "../../transport/grpc-transport.ts";
-import { assert } from "../../utils/assert.ts";
-import { createCheckpointSwitch } from "../chores/checkpoint-switch.ts";
 import { FormatSwitch } from "../chores/format-switch.ts";
 import { KeyCounter } from "../chores/key-counter.ts";
 import { KvCompactor } from "../chores/kv-compactor.ts";
@@ -35,7 +31,8 @@ import {
 export const KV_KIND: MachineKind = {
   hasKeys: true,
   hasValueFiles: true,
-  firstFormatVersion: FORMAT_VERSION_VALUE_FILES,
+  // Higher versions mark a volume as that of a custom state machine (see `isKvFormat`).
+  baseFormatVersion: FORMAT_VERSION_CHECKPOINTS,
   raised: "revision",
   carriesAccess: true,
   load: async () => undefined,
@@ -50,15 +47,13 @@ export const KV_KIND: MachineKind = {
       signal,
       reader: { kind: "client" },
     });
-    const formatVersion = formatVersionOfBackup(header.formatVersion);
-    return await save(snapshotFile({ ...header, formatVersion, revision }, chunks));
+    return await save(snapshotFile({ ...header, revision }, chunks));
   },
 };
 
 function create(options: AssignedOptions, dependencies: MachineDependencies): CreatedMachine {
   const { storage, memory, repairs, failed, sessionMetrics: metrics } = dependencies;
   let isServing = false;
-  let node: RaftNode | null = null;
   const store = guardStateStore({ storage, isServing: () => isServing, failed });
   const { rangeAnswerBytesMax } = shareRangeBytes({
     rangeBytes: memory.rangeBytes,
@@ -69,11 +64,6 @@ function create(options: AssignedOptions, dependencies: MachineDependencies): Cr
       cacheBytesMax: memory.recordCacheBytes,
       rangeBytesMax: rangeAnswerBytesMax,
       mayStoreOnce: () => formatUsedBy(storage) >= FORMAT_VERSION_VALUES_ONCE,
-      // Lease checkpoints came with the first release that loads only the values it needs.
-      hasOlderMembers: () => {
-        assert(node !== null, "commands are applied only by a node");
-        return node.status().formats.knownByAll < FORMAT_VERSION_CHECKPOINTS;
-      },
     },
     { store: hideSessionRows(store), repairs },
   );
@@ -83,10 +73,8 @@ function create(options: AssignedOptions, dependencies: MachineDependencies): Cr
     stateMachine,
     rulesVersions: null,
     guards: {},
-    start: async (parts) => {
-      ({ node } = parts);
-      return start(options, { ...dependencies, ...parts, machine: kv, stateMachine });
-    },
+    start: async (parts) =>
+      start(options, { ...dependencies, ...parts, machine: kv, stateMachine }),
   };
 }
 
@@ -113,8 +101,7 @@ function start(
       formatVersion: () => formatUsedBy(storage),
     }),
     new KvSweeper({ ...common, readers: holds.wait }),
-    new FormatSwitch({ version: FORMAT_VERSION_VALUE_FILES, delayMs }, common),
-    createCheckpointSwitch(options, common),
+    new FormatSwitch({ version: KV_KIND.baseFormatVersion, delayMs }, common),
     new KeyCounter({
       machine,
       isStateMissing: () => storage.isStateMissing?.() === true,

@@ -36,10 +36,10 @@ export interface MachineKind extends RestoreCheck {
   readonly hasKeys: boolean;
   readonly hasValueFiles: boolean;
   /**
-   * A new cluster has no older release to downgrade to, so it begins with the newest format that no
-   * request would switch it to.
+   * The newest format that this kind uses and that every peer supports. A new or restored cluster
+   * begins with it, and one with an older format switches to it after the downgrade window.
    */
-  readonly firstFormatVersion: number;
+  readonly baseFormatVersion: number;
   readonly raised: RaisedNumber;
   /**
    * Loads what the state machine needs, so that a mistake shows before the member has a cluster.

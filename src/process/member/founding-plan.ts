@@ -11,7 +11,7 @@ export type FoundingPlan =
    * The cluster exists and does not know this member, which must ask the leader for a node id. The
    * leader is at one of the `addresses`.
    */
-  | { readonly kind: "enrol"; readonly addresses: readonly string[]; readonly nextNodeId: number }
+  | { readonly kind: "enrol"; readonly addresses: readonly string[] }
   | { readonly kind: "wait" }
   | { readonly kind: "refuse"; readonly reason: string };
 
@@ -66,7 +66,7 @@ function planExisting(
   const own = book.members.find(({ address }) => address === self.address);
   if (own === undefined) {
     const addresses = book.members.map(({ address }) => address);
-    return { kind: "enrol", addresses, nextNodeId: book.highestNodeId + 1 };
+    return { kind: "enrol", addresses };
   }
   if (own.storeId !== self.storeId) {
     return {

@@ -19,13 +19,10 @@ export async function surveyPeer(peer: string, secure: VolumeCall): Promise<Peer
   const plain = { ...secure, security: { kind: "plaintext" } } as const;
   const [byTls] = await Promise.allSettled([askPeerMode(peer, secure)]);
   if (byTls.status === "fulfilled") {
-    // An earlier release names no mode. It sends plaintext, unless it was told to refuse that.
-    const sendsPlaintext =
-      byTls.value === null ? await answers(askPeerMode(peer, plain)) : byTls.value === "Off";
-    return { ...(await describeVolume(peer, secure)), sendsPlaintext };
+    return { ...(await describeVolume(peer, secure)), sendsPlaintext: byTls.value === "Off" };
   }
   const [byPlaintext] = await Promise.allSettled([askPeerMode(peer, plain)]);
-  if (byPlaintext.status === "rejected" || (byPlaintext.value ?? "Off") !== "Off") {
+  if (byPlaintext.status === "rejected" || byPlaintext.value !== "Off") {
     throw byTls.reason;
   }
   return { ...(await describeVolume(peer, plain)), sendsPlaintext: true };
@@ -39,9 +36,4 @@ export async function surveyPeer(peer: string, secure: VolumeCall): Promise<Peer
 export function needsPlaintext(peers: readonly PeerAnswer[]): boolean {
   const members = peers.filter(({ cluster }) => cluster !== null);
   return (members.length > 0 ? members : peers).some(({ sendsPlaintext }) => sendsPlaintext);
-}
-
-async function answers(call: Promise<unknown>): Promise<boolean> {
-  const [result] = await Promise.allSettled([call]);
-  return result.status === "fulfilled";
 }

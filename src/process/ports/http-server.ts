@@ -133,9 +133,7 @@ export class HttpServer {
           body: `${JSON.stringify(version())}\n`,
         };
       case "/metrics": {
-        // A scraper asks for the metrics under etcd's names with `?names=etcd`. This is a query
-        // parameter and not a separate path, so that a node of an older release, which ignores the
-        // parameter, still responds.
+        // A scraper asks for the metrics under etcd's names with `?names=etcd`.
         const isForEtcd = url.searchParams.get("names") === "etcd";
         const registry = isForEtcd ? etcdRegistry : this.#dependencies.registry;
         return {

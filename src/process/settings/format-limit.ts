@@ -31,11 +31,6 @@ export class FormatLimit {
     return this.#given || this.#ofOption;
   }
 
-  /** If the usual first format is too new, a new cluster begins like one of the first release. */
-  firstOf(usual: number): number {
-    return this.version === 0 || usual <= this.version ? usual : FORMAT_VERSION_FIRST;
-  }
-
   set(version: number): void {
     if (version !== this.#given) {
       this.#given = version;

@@ -5,13 +5,13 @@ import { integerAt, isRecord, textAt, valueAt } from "../../utils/json.ts";
 import type { NodeProcessOptions } from "../options.ts";
 import { SettingsFile, type SettingsFileDependencies } from "./settings-file.ts";
 
-/** RocksDB and older releases ignore this file. */
+/** RocksDB ignores this file. */
 const FILE_NAME = "settings.json";
 
 /** Every setting is stored here unless it is listed below, so the compiler asks for a new one. */
 type Stored = Omit<
   MemberSettings,
-  // These settings have files of their own, which older releases read and write too.
+  // These settings have files of their own, which existing volumes hold.
   | "claimBytes"
   | "formatLimit"
   | "tlsPolicy"

@@ -6,7 +6,7 @@ import { INDEXES, RESOLVES_INDEXES, UNLISTED } from "../rows/index-spec.ts";
 import { encodeJson } from "../rows/json.ts";
 import { findLostValue } from "../rows/lost-values.ts";
 import { builtInTypeOf, messageOf, ruleError } from "../rows/row-refusal.ts";
-import type { Log, ReadableRows, TrialOption } from "../rows/types.ts";
+import type { ReadableRows, TrialOption } from "../rows/types.ts";
 import { checkReturned } from "../rows/value-encoder.ts";
 import { declaredIndexes, type ListedTable, unlistedIndexes } from "./table.ts";
 import { typedTimers } from "./timer.ts";
@@ -107,7 +107,7 @@ export function defineStateMachine<
         random: () => context.random(),
         caller: context.caller,
         timers: typedTimers(context.timers, { known: timers, checks: checksOf(rows) }),
-        log: logOf(context),
+        log: context.log,
       };
       return context.timer === null
         ? run({ kind: "command", functions: commands }, call, given)
@@ -115,7 +115,7 @@ export function defineStateMachine<
     },
     query: (call, rows, context) => {
       const given = withLazyVersion(
-        { rows: generating(rows), caller: context.caller, log: logOf(context) },
+        { rows: generating(rows), caller: context.caller, log: context.log },
         () => context.version,
       );
       return run({ kind: "query", functions: queries }, call, given);
@@ -134,11 +134,6 @@ export function defineStateMachine<
 function generating<Given extends ReadableRows>(rows: Given): ReadContext["rows"] & Given {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
   return rows as ReadContext["rows"] & Given;
-}
-
-/** A member of an older release, which may run a bundled definition, has no log for it. */
-function logOf({ log }: { readonly log?: Log }): Log {
-  return log ?? (() => undefined);
 }
 
 /** Returns a command or a query that first checks its input, and refuses an invalid one. */
@@ -195,7 +190,8 @@ function wrapping<Wrapper extends object>(wrapped: unknown, wrapper: Wrapper): W
 
 /**
  * An async function would do its I/O on every member before its promise is noticed. It is replaced
- * by one that only returns a promise, which is refused with the same text as on older releases.
+ * by one that only returns a promise, which is refused with the text that logs and sessions of
+ * format version 17 hold.
  */
 function notStarted<Call extends Handler>(call: Call): Call {
   const isAsync = types.isAsyncFunction(call) && !types.isGeneratorFunction(call);

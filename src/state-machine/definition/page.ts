@@ -105,8 +105,8 @@ function positionOf(
 
 /**
  * A cursor with more values than a valid one is not parsed, because nested values can take 50 times
- * the memory of their text. Its length has no limit: older releases accept long keys and
- * whitespace, and a command must have the same result on every member.
+ * the memory of their text. Its length has no limit: stored commands can have cursors with long
+ * keys and whitespace, and their replay must give the same result.
  */
 function decodeCursor(cursor: string, valueCount: number): unknown {
   const json = Buffer.from(cursor, "base64url");

@@ -114,7 +114,7 @@ export function createIndex(declared: IndexSpec): Index<unknown, Bounds> {
   const prefix = `${declared.table}/`;
   // Bounds, cursors and the texts of refusals must all follow the fields that are in force.
   const resolve = (rows: ReadableRows): IndexSpec =>
-    checksOf(rows)?.indexes?.resolve?.(declared) ?? declared;
+    checksOf(rows)?.indexes?.resolve(declared) ?? declared;
   function* entries(
     rows: ReadableRows,
     bounds: Bounds,

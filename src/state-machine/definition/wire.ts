@@ -18,7 +18,7 @@ export type WireCall =
   | { readonly query: string; readonly input: unknown };
 
 /**
- * Only the cluster knows whether it refuses the values that older releases have sent, such as an
+ * Only the cluster knows whether it refuses the values that format version 17 allows, such as an
  * `Error` or bytes. So the call says that it had one.
  *
  * @throws TypeError if the input has a value that no release has sent, such as a `Map`.

@@ -8,15 +8,10 @@ export interface KvStateMachineOptions {
   readonly cacheBytesMax?: number;
   /**
    * Called before each batch to decide whether to switch to the row layout that stores each value
-   * only once (see `RECORD_IN_CHANGE`). The switch is permanent, and older releases cannot read the
-   * store afterwards. Default: never switch.
+   * only once (see `RECORD_IN_CHANGE`). The switch is permanent, and needs format version 7.
+   * Default: never switch.
    */
   readonly mayStoreOnce?: () => boolean;
-  /**
-   * Returns true if a member may run an older release, which loads more values when it applies a
-   * command. It is called only while a damaged value is unrepaired. Default: no member does.
-   */
-  readonly hasOlderMembers?: () => boolean;
   /**
    * In the layout that stores each value once, values up to this size are still copied into the row
    * of the key's latest record. Default 512.
@@ -39,7 +34,6 @@ export function withDefaults(options: KvStateMachineOptions): Required<KvStateMa
     rangeBytesMax: checkBytes("rangeBytesMax", options.rangeBytesMax ?? RANGE_BYTES_MAX),
     cacheBytesMax: checkBytes("cacheBytesMax", options.cacheBytesMax ?? CACHE_BYTES_MAX),
     mayStoreOnce: options.mayStoreOnce ?? (() => false),
-    hasOlderMembers: options.hasOlderMembers ?? (() => false),
     latestValueBytesMax: options.latestValueBytesMax ?? LATEST_VALUE_BYTES_MAX,
   };
 }

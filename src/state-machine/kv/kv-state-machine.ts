@@ -109,7 +109,6 @@ export class KvStateMachine implements StateMachine {
   readonly repairs: ValueRepairs | null;
   /** The users and roles. Only this state machine may change them. */
   readonly auth: AuthTable;
-  readonly #hasOlderMembers: () => boolean;
   readonly #views: StoreViews;
   readonly #memory: KvMemory;
   readonly #reader: KvReader;
@@ -122,7 +121,6 @@ export class KvStateMachine implements StateMachine {
     const all = withDefaults(options);
     const { store } = dependencies;
     const views = new StoreViews({ store, yieldToIo: dependencies.yieldToIo ?? yieldToIo });
-    this.#hasOlderMembers = all.hasOlderMembers;
     this.#views = views;
     this.#memory = new KvMemory(all, { store, views });
     this.#reader = new KvReader(all.rangeBytesMax, { views, memory: this.#memory });
@@ -268,9 +266,7 @@ export class KvStateMachine implements StateMachine {
     const lost = this.repairs?.unrepairedValues() ?? [];
     return lost.length === 0
       ? null
-      : this.readRows((source) =>
-          whyNotWithLostValues(command, { lost, source, hasOlderMembers: this.#hasOlderMembers }),
-        );
+      : this.readRows((source) => whyNotWithLostValues(command, { lost, source }));
   }
 
   /**
@@ -586,8 +582,7 @@ export class KvStateMachine implements StateMachine {
   } {
     options.signal.throwIfAborted();
     if (options.reader?.kind === "peer" && (this.repairs?.unrepairedValues().length ?? 0) > 0) {
-      // The transfer could not be completed, and a peer of an older release might give up its own
-      // state to make room for it. That state may have the last good copy.
+      // The transfer could not be completed, so it fails before the peer has stored any of it.
       const facts = { code: "REJECTED", rejection: "FAILED_PRECONDITION" } as const;
       throw new StateMachineError("this member has damaged values that are not repaired", facts);
     }

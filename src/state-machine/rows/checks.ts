@@ -5,7 +5,7 @@ import { ruleError } from "./row-refusal.ts";
 
 /**
  * How a cluster treats the values and sizes that format version 18 forbids:
- * - `off`: it has not switched, so each command has exactly the effect that it has on 0.5.0.
+ * - `off`: it has not switched, so each command has exactly its effect of format version 17.
  * - `warn`: it has switched, but its application may rely on them.
  * - `refuse`: it was created with that format, or has raised its version since the switch.
  */
@@ -73,13 +73,13 @@ export interface CallChecks {
   readonly coversResult: boolean;
   /** @throws An error that refuses the call if the mode is `refuse`. */
   raise(objection: Objection): void;
-  /** This is missing if the member runs a release without indexes. */
+  /** The reader needs these checks itself, so it is added afterwards. */
   readonly indexes?: IndexReader;
   /** Is told of a write through a table with these indexes, which the definition may not list. */
   readonly expectIndexes?: (specs: readonly IndexSpec[]) => void;
 }
 
-/** Returns undefined for the rows of an older release, and for rows that an application wraps. */
+/** Returns undefined for rows that an application wraps. */
 export function checksOf(rows: object): CallChecks | undefined {
   const checked: { readonly [CHECKS]?: CallChecks } = rows;
   return checked[CHECKS];

@@ -19,9 +19,10 @@ export interface MissingParts {
 
 /**
  * The context of one command. Only `index` and `version` are own properties, because a module may
- * store or return the whole context, and must then get what it gets on an older release. For
- * the same reason, `now`, `random` and `timers` are undefined until the first stamp: a module's new
- * version may destructure them while it still has to apply commands like the old one.
+ * store or return the whole context, and the replay of entries before format version 17 must then
+ * give the same rows. For the same reason, `now`, `random` and `timers` are undefined until the
+ * first stamp: a module's new version may destructure them while it still has to apply commands
+ * like the old one.
  */
 export class EntryContext implements StampedContext, EntryValues {
   readonly index: number;
@@ -67,7 +68,7 @@ export class EntryContext implements StampedContext, EntryValues {
   #stamped<Part>(name: string, read: (parts: StampedParts) => Part): Part {
     if ("missed" in this.#parts) {
       this.#parts.missed(`context.${name}`);
-      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- as on an older release
+      // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- as before format 17
       return undefined as Part;
     }
     return read(this.#parts);

@@ -37,9 +37,9 @@ export interface IndexRange {
 export interface IndexReader {
   /**
    * Returns the index with the fields by which this call reads it. Until the switch to the module's
-   * version, those are the stored ones. The method is missing at a member of release 0.6.0.
+   * version, those are the stored ones.
    */
-  resolve?(spec: IndexSpec): IndexSpec;
+  resolve(spec: IndexSpec): IndexSpec;
   /** A definition from release 0.6.0 does not resolve its indexes, and so passes no option. */
   isReady(spec: IndexSpec, options?: { readonly isResolved?: boolean }): boolean;
   /** @throws An error that refuses the call unless the index is ready. */

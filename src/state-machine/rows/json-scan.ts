@@ -21,8 +21,8 @@ const MARK_BYTES_MAX = 4096;
 
 /**
  * Adds to the JSON of a call that its input had a forbidden value. The sentence is the value of a
- * name that comes again, so parsing drops it: older members and the checksum of an idempotency key
- * see the same call as without it.
+ * name that comes again, so parsing drops it: a cluster at format version 17 and the checksum of an
+ * idempotency key see the same call as without it.
  */
 export function withForbiddenValue(json: Buffer, kind: string, sentence: string): Buffer {
   const mark = `{"${kind}":${JSON.stringify(["forbidden", sentence])},`;

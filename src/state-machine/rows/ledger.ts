@@ -7,7 +7,7 @@ import { ownKey } from "./row-layout.ts";
 
 /**
  * The row in which a row machine keeps its totals. The first stamped entry creates it. Until then,
- * every command has exactly the effect that it has in older releases.
+ * every command has exactly the effect that it had before format version 17.
  */
 export interface Ledger {
   /** The latest time of all stamps so far. */

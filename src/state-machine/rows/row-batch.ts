@@ -178,7 +178,7 @@ export class RowBatch implements Disposable {
     }
     const entry = decodeRowEntry(data, this.#mode);
     const caller = stamp?.caller ?? null;
-    // Older releases do not know the entries of format version 18, and refuse them as invalid.
+    // Before the switch to format version 18, its entries were refused, and must be in a replay.
     const books = entry.kind === "timer" || this.#mode !== "off" ? this.#books : null;
     switch (entry.kind) {
       case "command":
@@ -519,7 +519,8 @@ export class RowBatch implements Disposable {
     const name = callName(timer === null ? "command" : "timer", command);
     const call = (): Buffer => {
       const answer = rules.apply(command, this.#rows, context);
-      // Client sessions store the text of a refusal, so older members must get the same one.
+      // Client sessions store the text of a refusal, so it must not change for entries without
+      // stamps.
       if (books !== null) {
         checkReturned(answer, "apply");
       }

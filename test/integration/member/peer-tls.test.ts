@@ -6,12 +6,15 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { type Member, type MemberOptions, startMember } from "../../../src/index.ts";
 import { PLAINTEXT_WARNING } from "../../../src/tls/policy.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { releasedBuild } from "../../suites/roll/released-build.ts";
+import {
+  hasReleasedHistory,
+  releasedBuild,
+  SUPPORTED_RELEASE,
+} from "../../suites/roll/released-build.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freePort } from "../../support/free-port.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { note } from "../../support/note.ts";
-import { hasPlaintextRelease, PLAINTEXT_RELEASE } from "../../support/plaintext-release.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
 import { createTestFolder } from "../../support/test-folder.ts";
@@ -176,12 +179,11 @@ it("refuses TLS between members without a certificate folder", async () => {
   ).rejects.toThrow("--peer-tls=Prefer needs a certificate");
 });
 
-fullOnly?.it.skipIf(!hasPlaintextRelease).each(["127.0.0.1", "127.0.0.9"])(
-  "founds and joins beside 0.6.0 with a certificate for %s (needs the repository's history)",
-  async (ip) => {
-    const library = join(await releasedBuild(PLAINTEXT_RELEASE, note), "dist/index.js");
-    const { start, optionsOf, issue, warn } = await prepare();
-    await issue(0, [ip]);
+fullOnly?.it.skipIf(!(await hasReleasedHistory()))(
+  "founds and joins beside the supported release (needs the repository's history)",
+  async () => {
+    const library = join(await releasedBuild(SUPPORTED_RELEASE, note), "dist/index.js");
+    const { start, optionsOf, warn } = await prepare();
     const options = JSON.stringify(optionsOf(0, [0, 1]));
     const args = ["--eval", `(async () => {${RELEASED_PROGRAM}})()`, library, options];
     const released = spawn(process.execPath, args, { stdio: "inherit" });
@@ -194,7 +196,7 @@ fullOnly?.it.skipIf(!hasPlaintextRelease).each(["127.0.0.1", "127.0.0.9"])(
     await writeThrough(await start(1, [0, 1]));
     await writeThrough(await start(2, [0]));
 
-    expect(warn.mock.calls.filter(([message]) => message === PLAINTEXT_WARNING)).toHaveLength(2);
+    expect(warn).not.toHaveBeenCalledWith(PLAINTEXT_WARNING);
   },
 );
 

@@ -2,11 +2,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import { PLAINTEXT_WARNING } from "../../../src/tls/policy.ts";
-import { releasedBuild } from "../../suites/roll/released-build.ts";
 import { eventually } from "../../support/eventually.ts";
-import { fullOnly } from "../../support/full-only.ts";
-import { note } from "../../support/note.ts";
-import { hasPlaintextRelease, PLAINTEXT_RELEASE } from "../../support/plaintext-release.ts";
 import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
 import { createTestFolder } from "../../support/test-folder.ts";
 import { startCluster } from "../../support/test-members.ts";
@@ -14,13 +10,13 @@ import { startCluster } from "../../support/test-members.ts";
 const NODES = [1, 2, 3];
 const { PEERS_REQUIRE } = raft.v1.TlsPolicy.PeerMode;
 
-async function prepare(programs = new Map<number, string>()) {
+async function prepare() {
   const tlsDir = join(await createTestFolder("peer-tls-"), "tls");
   const authority = await TestCa.create("cluster");
   const pair = await authority.issue();
   await writeCertificates(tlsDir, { pair, trusted: [authority] });
   const argsOf = new Map<number, readonly string[]>();
-  const cluster = await startCluster({ size: 3, args: [`--tls-dir=${tlsDir}`], argsOf, programs });
+  const cluster = await startCluster({ size: 3, args: [`--tls-dir=${tlsDir}`], argsOf });
   /** Checks that the others serve while the member is down, and that it has their write later. */
   const restart = async (id: number, ...args: readonly string[]): Promise<void> => {
     const value = `${id} ${args.join(" ")}`;
@@ -37,7 +33,7 @@ async function prepare(programs = new Map<number, string>()) {
       }
     }
   };
-  return { cluster, restart, switchToTls };
+  return { cluster, switchToTls };
 }
 
 it("warns of plaintext, and switches to TLS by the manual's steps without an outage", async () => {
@@ -50,20 +46,3 @@ it("warns of plaintext, and switches to TLS by the manual's steps without an out
     expect((await cluster.node(id).status()).tls?.policy?.peers).toBe(PEERS_REQUIRE);
   }
 });
-
-fullOnly?.it.skipIf(!hasPlaintextRelease)(
-  "switches beside members of 0.6.0, and keeps TLS in a downgrade (needs the repository's history)",
-  async () => {
-    const program = join(await releasedBuild(PLAINTEXT_RELEASE, note), "dist/cli/raft-node.js");
-    const { cluster, restart, switchToTls } = await prepare(
-      new Map(NODES.map((id) => [id, program])),
-    );
-    cluster.programs.clear();
-    await switchToTls();
-
-    cluster.programs.set(1, program);
-    await restart(1);
-
-    expect((await cluster.node(1).status()).tls?.policy?.peers).toBe(PEERS_REQUIRE);
-  },
-);

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { encodeMessage, sizeMessage } from "../../../src/transport/message-codec.ts";
 import {
@@ -284,18 +283,11 @@ describe("a snapshot's stream", () => {
     const data = Uint8Array.of(1, 2, 3);
     const chunk = (number: number): Uint8Array =>
       encodeChunk({ number, data, crc32c: crc32c(data) });
-    const sha256 = createHash("sha256").update(data).digest();
-    const end = encodeSnapshotEnd({ chunks: 1, bytes: 3, sha256 });
+    const end = encodeSnapshotEnd({ chunks: 1, bytes: 3 });
 
-    const unhashed = encodeSnapshotMessage(sizeMessage(snapshotMessage()), { isHashed: false });
-    const endWithoutHash = encodeSnapshotEnd({ chunks: 1, bytes: 3, sha256: new Uint8Array(0) });
-
-    it.each([
-      ["with a hash, as older releases send it", message, end],
-      ["without a hash, if its message says so", unhashed, endWithoutHash],
-    ])("is accepted %s", async (_, first, last) => {
+    it("is accepted as long as it keeps them", async () => {
       const stream = await openSnapshot(node).accepted();
-      stream.write(first).write(chunk(1)).write(last).end();
+      stream.write(message).write(chunk(1)).write(end).end();
       await eventually(() => expect(stream.outcome).not.toBe(undefined));
 
       expect(stream.outcome).toBeNull();
@@ -308,20 +300,15 @@ describe("a snapshot's stream", () => {
       ["a chunk comes twice", [message, chunk(1), chunk(1)], /must have the number 2, found 1/],
       [
         "its end counts other chunks",
-        [message, chunk(1), encodeSnapshotEnd({ chunks: 2, bytes: 3, sha256 })],
+        [message, chunk(1), encodeSnapshotEnd({ chunks: 2, bytes: 3 })],
         /must be of 2 chunks and 3 bytes/,
       ],
       [
-        "its end has another hash",
-        [message, chunk(1), encodeSnapshotEnd({ chunks: 1, bytes: 3, sha256: new Uint8Array(32) })],
-        /with the hash in its end/,
+        "its end counts other bytes",
+        [message, chunk(1), encodeSnapshotEnd({ chunks: 1, bytes: 4 })],
+        /must be of 1 chunks and 4 bytes/,
       ],
-      ["its end lacks the hash", [message, chunk(1), endWithoutHash], /with the hash in its end/],
-      [
-        "it has no hash, and its last chunk is missing",
-        [unhashed, endWithoutHash],
-        /must be of 1 chunks and 3 bytes/,
-      ],
+      ["its last chunk is missing", [message, end], /must be of 1 chunks and 3 bytes/],
       ["a second message comes", [message, message], /holds a second message/],
       [
         "a chunk is larger than the bound",

@@ -8,10 +8,7 @@ import { AuthState } from "../../../src/state-machine/kv/auth/auth-state.ts";
 import { encodeLease, leaseKey } from "../../../src/state-machine/kv/rows/lease-rows.ts";
 import type { Int64 } from "../../../src/utils/bytes.ts";
 import { crc32c } from "../../../src/utils/crc32c.ts";
-import {
-  FORMAT_VERSION_CHECKPOINTS,
-  formatVersionOfBackup,
-} from "../../../src/model/format-versions.ts";
+import { FORMAT_VERSION_CHECKPOINTS } from "../../../src/model/format-versions.ts";
 import { heldRevision } from "../../../src/model/history-holds.ts";
 import type { KeyValue } from "../../../src/model/key-value.ts";
 import { Random } from "../../support/random.ts";
@@ -23,7 +20,7 @@ const KEYS = ["a", "a\0", "b", "c", "d", "e", "f", "g"];
 const LEASES: readonly Int64[] = [1, -7, 2n ** 62n + 1n];
 const USERS = ["ann", "bob", "eve"];
 /** The format that a new cluster reports to its backups. */
-const FORMAT_VERSION = formatVersionOfBackup(FORMAT_VERSION_CHECKPOINTS);
+const FORMAT_VERSION = FORMAT_VERSION_CHECKPOINTS;
 
 type ModelRecord = NonNullable<Change["record"]> & { readonly modRevision: number };
 

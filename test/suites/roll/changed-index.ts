@@ -2,12 +2,11 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { connect } from "../../../src/client/index.ts";
 import { raft } from "../../../src/gen/proto.js";
-import {
-  FORMAT_VERSION_CHECKS,
-  FORMAT_VERSION_STORED_INDEXES,
-} from "../../../src/model/format-versions.ts";
+import { FORMAT_VERSION_STORED_INDEXES } from "../../../src/model/format-versions.ts";
 import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
+import { type Release, SUPPORTED_RELEASE } from "./released-build.ts";
+import type { Version } from "./rolling-cluster.ts";
 
 const NODES = [1, 2, 3];
 const WARNING = "the module changes jobs.byTopic under the same name";
@@ -35,15 +34,17 @@ export default defineStateMachine({
 }
 
 /**
- * Rolls a definition with an index and trial runs from a release of format version 18 to this
- * version, and then changes the index under its name. Commands read it at every step.
+ * Upgrades a cluster whose definition has an index and trial runs, and then changes the index under
+ * its name. Commands read the index at every step. Only the supported release is upgraded one member
+ * at a time.
  *
- * @throws Error if the members differ, or use the new format too early.
+ * @throws Error if the members differ.
  */
 export async function changeIndexAfterUpgrade(
-  programs: { readonly released: string; readonly present: string },
+  options: { readonly release: Release; readonly programs: Readonly<Record<Version, string>> },
   report: (line: string) => void,
 ): Promise<void> {
+  const { release, programs } = options;
   const folder = await createTempFolder("roll-index-");
   await writeFile(join(folder, "1.mjs"), moduleOf(1, ["topic"]));
   await writeFile(join(folder, "2.mjs"), moduleOf(2, ["topic", "priority"]));
@@ -58,31 +59,37 @@ export async function changeIndexAfterUpgrade(
     programs: new Map(NODES.map((nodeId) => [nodeId, programs.released])),
     argsOf,
   });
-  const restart = async (nodeId: number, version: number): Promise<boolean> => {
+  const start = async (nodeId: number, version: number): Promise<boolean> => {
     cluster.programs.set(nodeId, programs.present);
     argsOf.set(nodeId, argsWith(version));
-    const node = await cluster.restart(nodeId);
-    await node.ready();
+    const node = await cluster.start(nodeId);
     return node.logLines.some((line) => line.includes(WARNING));
+  };
+  const roll = async (version: number): Promise<void> => {
+    for (const nodeId of NODES) {
+      await cluster.kill(nodeId, "SIGTERM");
+      check(!(await start(nodeId, version)), "a safe module got a warning about its index");
+      await cluster.node(nodeId).ready();
+      await useIndex(cluster);
+    }
   };
   const format = async (): Promise<number> => (await cluster.node(1).status()).formatVersionUsed;
   try {
     await useIndex(cluster);
-    check(await restart(1, 2), "a module that changes an index too early got no warning");
-    for (const nodeId of NODES) {
-      check((await format()) === FORMAT_VERSION_CHECKS, "a new format was used too early");
-      await restart(nodeId, 1);
-      await useIndex(cluster);
+    if (release === SUPPORTED_RELEASE) {
+      await roll(1);
+    } else {
+      await Promise.all(NODES.map((nodeId) => cluster.kill(nodeId)));
+      check(await start(1, 2), "a module that changes an index too early got no warning");
+      await cluster.kill(1);
+      await Promise.all(NODES.map((nodeId) => start(nodeId, 1)));
     }
     await cluster.until(
       "the new format is used",
       async () => (await format()) === FORMAT_VERSION_STORED_INDEXES,
     );
     await cluster.allApplied();
-    for (const nodeId of NODES) {
-      check(!(await restart(nodeId, 2)), "a safe change of an index got a warning");
-      await useIndex(cluster);
-    }
+    await roll(2);
     report("the members agreed while their release and then an index were changed");
   } finally {
     await cluster.close();

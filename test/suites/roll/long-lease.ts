@@ -4,28 +4,37 @@ import { FORMAT_VERSION_CHECKPOINTS } from "../../../src/model/format-versions.t
 import type { GrpcAnswer } from "../../support/grpc-channel.ts";
 import type { RollingCluster } from "./rolling-cluster.ts";
 
-const LEASE = { ID: 3600, TTL: 3600 };
+const LEASE = { ID: 1, TTL: 3600 };
 /** A new leader that reports this much less than the TTL must have followed a checkpoint. */
 const USED_SECONDS = 10;
 
-/** Grants the long lease. A repeated call finds that it exists, which counts as success. */
-export async function grantLongLease(cluster: RollingCluster, nodeId: number): Promise<GrpcAnswer> {
-  const answer = await call({ cluster, nodeId }, "LeaseGrant", pb.LeaseGrantRequest.encode(LEASE));
+/** Grants a long lease. A repeated call finds that it exists, which counts as success. */
+export async function grantLongLease(
+  cluster: RollingCluster,
+  nodeId: number,
+  ID: number,
+): Promise<GrpcAnswer> {
+  const request = pb.LeaseGrantRequest.encode({ ...LEASE, ID });
+  const answer = await call({ cluster, nodeId }, "LeaseGrant", request);
   return answer.kind === "failed" && answer.message.endsWith("lease already exists")
     ? { kind: "answered", message: Buffer.alloc(0) }
     : answer;
 }
 
-/** Revokes the long lease, which would begin the use of checkpoints once that is allowed. */
-export async function revokeLongLease(cluster: RollingCluster, nodeId: number): Promise<void> {
-  await cluster.until("the long lease is revoked", async () => {
-    await call({ cluster, nodeId }, "LeaseRevoke", pb.LeaseRevokeRequest.encode(LEASE));
-    return (await secondsLeft(cluster, nodeId)) === -1;
+/** @throws Error unless the lease exists. */
+export async function checkLongLease(cluster: RollingCluster, ID: number): Promise<void> {
+  let left: number | null = null;
+  await cluster.until("a member reports the long lease's time", async () => {
+    left = await secondsLeft(cluster, cluster.anyRunning(), ID);
+    return left !== null;
   });
+  if (left === -1) {
+    throw new Error(`lease ${ID} is lost`);
+  }
 }
 
 /**
- * Begins the use of checkpoints, and checks that a lease keeps its remaining time at a new leader
+ * Begins the use of checkpoints, and checks that the first long lease keeps its remaining time at a new leader
  * that has received its checkpoint in a snapshot.
  */
 export async function useCheckpoints(
@@ -33,9 +42,6 @@ export async function useCheckpoints(
   report: (line: string) => void,
 ): Promise<void> {
   const [first = 0, second = 0] = cluster.members;
-  await cluster.until("the long lease is granted", async () => {
-    return (await grantLongLease(cluster, first)).kind === "answered";
-  });
   // Members that start with a long lease also write its first checkpoint sooner.
   await cluster.useFormatAtOnce(FORMAT_VERSION_CHECKPOINTS);
   let [leader, other] = [first, second];
@@ -59,8 +65,12 @@ export async function useCheckpoints(
 }
 
 /** Returns -1 if the lease does not exist, and null if the call fails. */
-async function secondsLeft(cluster: RollingCluster, nodeId: number): Promise<number | null> {
-  const request = pb.LeaseTimeToLiveRequest.encode(LEASE);
+async function secondsLeft(
+  cluster: RollingCluster,
+  nodeId: number,
+  ID = LEASE.ID,
+): Promise<number | null> {
+  const request = pb.LeaseTimeToLiveRequest.encode({ ID });
   const answer = await call({ cluster, nodeId }, "LeaseTimeToLive", request);
   return answer.kind === "answered" ? pb.LeaseTimeToLiveResponse.decode(answer.message).TTL : null;
 }

@@ -1,9 +1,9 @@
 /**
- * `npm run roll -- [--seed N] [--short] [--release COMMIT]...`: members of a released version and
- * of this one in one cluster, under writes, for each release or the given ones. Only the newest of
- * these releases goes through the whole scenario, and with `--short` none does.
+ * `npm run roll -- [--seed N] [--short] [--release COMMIT]...`: opens the volumes, backups and
+ * archives of each release, or of the given ones. The supported release also runs beside this
+ * version in one cluster, under writes. `--short` shortens that part.
  *
- * Exit codes: 0 passed, 1 a member did not work beside the others, 64 wrong option.
+ * Exit codes: 0 passed, 1 something was lost or did not work, 64 wrong option.
  */
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
@@ -14,8 +14,10 @@ import {
 import { Random } from "../../support/random.ts";
 import { changeIndexAfterUpgrade } from "./changed-index.ts";
 import { restoreOldBackups } from "./old-backups.ts";
+import { counterLoad, keyLoad } from "./loads.ts";
+import { openOldVolumes } from "./old-volumes.ts";
 import { keepPastRevisions } from "./past-revisions.ts";
-import { RELEASES, type Release, releasedBuild, testedReleases } from "./released-build.ts";
+import { RELEASES, type Release, releasedBuild, SUPPORTED_RELEASE } from "./released-build.ts";
 import { RollingCluster } from "./rolling-cluster.ts";
 import { applySameDefinition } from "./same-definition.ts";
 import { applySameLog } from "./same-log.ts";
@@ -57,7 +59,7 @@ function readOptions(): Options | string {
     return {
       seed,
       isShort: values.short,
-      releases: releases.length === 0 ? testedReleases() : releases,
+      releases: releases.length === 0 ? RELEASES : releases,
     };
   } catch (error) {
     // parseArgs says which option it does not know.
@@ -65,7 +67,7 @@ function readOptions(): Options | string {
   }
 }
 
-async function rollFrom(
+async function tryRelease(
   release: Release,
   { seed, isShort }: { readonly seed: number; readonly isShort: boolean },
 ): Promise<void> {
@@ -80,22 +82,36 @@ async function rollFrom(
     const entries = await applySameDefinition({ releasedFolder, seed });
     report(`both versions apply the same ${entries} entries of a definition alike`);
   }
-  const released = `${releasedFolder}/${PROGRAM}`;
-  if (release.formatVersionMax === FORMAT_VERSION_CHECKS) {
-    await changeIndexAfterUpgrade({ released, present: PRESENT }, report);
+  const programs = { released: `${releasedFolder}/${PROGRAM}`, present: PRESENT };
+  if (release.formatVersionMax >= FORMAT_VERSION_CHECKS) {
+    await changeIndexAfterUpgrade({ release, programs }, report);
   }
-  await keepPastRevisions({ released, present: PRESENT }, report);
-  await restoreOldBackups({ release, programs: { released, present: PRESENT } }, report);
+  await keepPastRevisions({ release, programs }, report);
+  await restoreOldBackups({ release, programs }, report);
   const random = new Random(seed);
-  const cluster = await RollingCluster.start(
-    { programs: { released, present: PRESENT } },
-    { random, report },
+  const withCluster = async (
+    args: readonly string[],
+    use: (cluster: RollingCluster) => Promise<void>,
+  ): Promise<void> => {
+    const cluster = await RollingCluster.start({ programs, args }, { random, report });
+    try {
+      await use(cluster);
+    } finally {
+      await cluster.close();
+    }
+  };
+  const counter = `--state-machine=${releasedFolder}/samples/counter/counter.js`;
+  await withCluster([], (cluster) =>
+    openOldVolumes({ cluster, release, load: keyLoad({ cluster, release, random }) }, report),
   );
-  try {
-    const writers = new Writers({ addresses: () => cluster.clientAddresses, random });
-    await rollUnderWrites({ cluster, writers, random, report, release, isShort });
-  } finally {
-    await cluster.close();
+  await withCluster([counter], (cluster) =>
+    openOldVolumes({ cluster, release, load: counterLoad({ cluster, release, random }) }, report),
+  );
+  if (release === SUPPORTED_RELEASE) {
+    await withCluster([], (cluster) => {
+      const writers = new Writers({ addresses: () => cluster.clientAddresses, random });
+      return rollUnderWrites({ cluster, writers, random, report, isShort });
+    });
   }
 }
 
@@ -104,18 +120,19 @@ if (typeof options === "string") {
   console.error(`roll: ${options}`);
   process.exitCode = 64;
 } else {
-  const { seed, isShort, releases } = options;
+  const { seed, releases } = options;
   console.error(`roll: seed ${seed}`);
   try {
     for (const release of releases) {
-      console.error(`roll: members of ${release.commit.slice(0, 7)} and of this version`);
-      await rollFrom(release, { seed, isShort: isShort || release !== releases.at(-1) });
+      console.error(`roll: release ${release.version} (${release.commit.slice(0, 7)})`);
+      await tryRelease(release, options);
     }
     console.error("roll: passed");
   } catch (error) {
     console.error(
       `roll: FAILED with seed ${seed}: ${error instanceof Error ? error.stack : String(error)}`,
     );
-    process.exitCode = 1;
+    // The clients of the failed step would otherwise keep writing to a cluster that is gone.
+    process.exit(1);
   }
 }

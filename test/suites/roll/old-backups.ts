@@ -2,16 +2,13 @@ import { randomBytes } from "node:crypto";
 import { mkdir, readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { etcdserverpb } from "../../../src/gen/proto.js";
-import {
-  FORMAT_VERSION_CHECKPOINTS,
-  formatVersionOfBackup,
-} from "../../../src/model/format-versions.ts";
+import { FORMAT_VERSION_CHECKPOINTS } from "../../../src/model/format-versions.ts";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
 import { type RaftNodeProcess, range } from "../../support/raft-node-process.ts";
 import { runRaftctl, startRaftctl } from "../../support/raftctl-child.ts";
 import { restorablePeriods, withRestoredNode } from "../../support/restored-node.ts";
-import { hasNewestLayout, type Release } from "./released-build.ts";
+import { type Release, SUPPORTED_RELEASE } from "./released-build.ts";
 import type { Version } from "./rolling-cluster.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
@@ -27,8 +24,8 @@ interface Moment {
 
 /**
  * A release saves a backup and an archive of its member. This version continues the archive after
- * an upgrade, and restores all of it. If the release has the same formats, it must also restore
- * what this version wrote.
+ * an upgrade, and restores all of it. The supported release must also restore what this version
+ * wrote.
  *
  * @throws Error with the restore that differs.
  */
@@ -64,7 +61,7 @@ export async function restoreOldBackups(
       cluster.programs.set(1, programs.present);
       await cluster.start(1);
       await cluster.until("the member serves", async () => (await cluster.node(1).status()).ready);
-      if (release.formatVersionMax >= formatVersionOfBackup(FORMAT_VERSION_CHECKPOINTS)) {
+      if (release === SUPPORTED_RELEASE) {
         await writeCheckpoint(cluster);
       }
       // In a folder without timelines, this version begins a timeline with its own snapshot.
@@ -72,7 +69,7 @@ export async function restoreOldBackups(
       const newChanges = await backups.archive("present", { snapshots });
       await backups.expectRestore(oldChanges, "present");
       await backups.expectRestore(newChanges, "present");
-      if (hasNewestLayout(release)) {
+      if (release === SUPPORTED_RELEASE) {
         await backups.expectRestore(newChanges, "released");
         await backups.expectRestore(await backups.save("present"), "released");
       }

@@ -1,7 +1,8 @@
 import { etcdserverpb } from "../../../src/gen/proto.js";
-import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
+import { FORMAT_VERSION_CHECKPOINTS } from "../../../src/model/format-versions.ts";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import { RaftCluster, USUAL_ELECTIONS } from "../../support/raft-cluster.ts";
+import { type Release, SUPPORTED_RELEASE } from "./released-build.ts";
 
 const CALL_TIMEOUT_MS = 20_000;
 const WRITES = 60;
@@ -16,13 +17,14 @@ interface Programs {
 }
 
 /**
- * One volume goes from a released version to this one, back, and to its newest layout, each time
- * after a SIGKILL. After each step, all revisions must be complete.
+ * One volume goes from a released version to this one and then to its newest layout, each time
+ * after a SIGKILL, and at last back if the release is supported. After each step, all revisions must
+ * be complete.
  *
  * @throws Error with the revision that differs.
  */
 export async function keepPastRevisions(
-  programs: Programs,
+  { release, programs }: { readonly release: Release; readonly programs: Programs },
   report: (line: string) => void,
 ): Promise<void> {
   const args = new Map<number, readonly string[]>();
@@ -45,18 +47,19 @@ export async function keepPastRevisions(
     await volume.write();
     await restart("present");
     await volume.write();
-    await restart("released");
-    await volume.write();
     args.set(1, ["--new-formats-after-seconds=0"]);
     await restart("present");
     await cluster.until("the newest layout is used", async () => {
-      return (await cluster.node(1).status()).formatVersionUsed === FORMAT_VERSION_VALUE_FILES;
+      return (await cluster.node(1).status()).formatVersionUsed === FORMAT_VERSION_CHECKPOINTS;
     });
     await volume.write();
     await restart("present");
     await volume.write();
     await volume.compact();
     await restart("present");
+    if (release === SUPPORTED_RELEASE) {
+      await restart("released");
+    }
     report(`one volume kept the revisions of ${volume.writeCount} writes in both layouts`);
   } finally {
     await cluster.close();

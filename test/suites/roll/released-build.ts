@@ -3,7 +3,6 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
 import { cachedFolder } from "../../support/user-cache.ts";
 
 export interface Release {
@@ -90,14 +89,6 @@ export function testedReleases(): readonly Release[] {
   return RELEASES.slice(-Number(count));
 }
 
-/**
- * Whether the release supports every format that this version adopts without a client's request or
- * a long lease, so that a downgrade works however long ago the upgrade was.
- */
-export function hasNewestLayout({ formatVersionMax }: Release): boolean {
-  return formatVersionMax >= FORMAT_VERSION_VALUE_FILES;
-}
-
 const REPOSITORY = fileURLToPath(new URL("../../../", import.meta.url));
 const run = promisify(execFile);
 
@@ -146,4 +137,12 @@ export async function checkReleasedHistory({ commit }: Release = FIRST_RELEASE):
       { cause },
     );
   }
+}
+
+/** Returns false in a shallow clone, which cannot build the releases. */
+export async function hasReleasedHistory(): Promise<boolean> {
+  return await checkReleasedHistory().then(
+    () => true,
+    (error: unknown) => (error instanceof NoReleasedBuildError ? false : Promise.reject(error)),
+  );
 }

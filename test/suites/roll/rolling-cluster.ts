@@ -9,6 +9,8 @@ import { range } from "../../support/raft-node-process.ts";
 export type Version = "released" | "present";
 
 const WAIT_MS = 120_000;
+/** A step without writes would show nothing, so each waits for this many. */
+const WRITES_PER_STEP = 50;
 const APPLY_LAG_ENTRIES_MAX = 200;
 /** Together they fill several chunks of a snapshot. */
 const LARGE_VALUES = { count: 60, bytesMin: 4000, bytesMax: 200_000 };
@@ -17,6 +19,8 @@ const MANY = { key: Buffer.from("many/"), rangeEnd: Buffer.from("many0") };
 export interface RollingClusterOptions {
   /** The file of `raft-node` of each version. */
   readonly programs: Readonly<Record<Version, string>>;
+  /** The options of all members, in both versions. */
+  readonly args?: readonly string[];
 }
 
 export interface RollingClusterDependencies {
@@ -38,6 +42,7 @@ export class RollingCluster {
   readonly #dependencies: RollingClusterDependencies;
   readonly #cluster: RaftCluster;
   #userCount = 0;
+  #lastAddresses: readonly string[] = [];
   readonly #versions = new Map<number, Version>();
   /** Of members of this version, from their next start on. */
   readonly #args: Map<number, readonly string[]>;
@@ -65,6 +70,7 @@ export class RollingCluster {
       isDirect: true,
       tickMs: 50,
       elections: USUAL_ELECTIONS,
+      args: options.args ?? [],
       argsOf: args,
       programs: new Map([[1, options.programs.released]]),
     });
@@ -78,11 +84,17 @@ export class RollingCluster {
     return [...this.#versions.keys()];
   }
 
-  /** Of the members that listen. */
+  /** Returns the addresses of the members that listen, or the last ones while none does. */
   get clientAddresses(): readonly string[] {
-    return [...this.#cluster.nodes.values()]
+    const listening = [...this.#cluster.nodes.values()]
       .filter(({ peerListenAddress }) => peerListenAddress !== null)
       .map(({ addresses }) => addresses.client);
+    this.#lastAddresses = listening.length > 0 ? listening : this.#lastAddresses;
+    return this.#lastAddresses;
+  }
+
+  anyRunning(): number {
+    return this.#dependencies.random.pick([...this.#cluster.nodes.keys()]);
   }
 
   membersOf(version: Version): readonly number[] {
@@ -147,7 +159,7 @@ export class RollingCluster {
     signal: NodeJS.Signals = this.#dependencies.random.chance(50) ? "SIGTERM" : "SIGKILL",
   ): Promise<void> {
     await this.#cluster.kill(nodeId, signal);
-    await this.#startAs(nodeId, version);
+    await this.startAs(nodeId, version);
     await this.untilCaughtUp(nodeId);
     this.#dependencies.report(`node ${nodeId} after ${signal}: ${this.#listed()}`);
   }
@@ -174,12 +186,41 @@ export class RollingCluster {
       await leader.admin("Snapshot", new Uint8Array(0), Boolean);
       return (await leader.status()).firstIndex > lastIndex + 1;
     });
-    await this.#startAs(nodeId, version);
+    await this.startAs(nodeId, version);
     await this.#untilSnapshotArrived(nodeId);
     await this.untilCaughtUp(nodeId);
     this.#dependencies.report(
       `node ${nodeId} got the state by snapshot from node ${sender}: ${this.#listed()}`,
     );
+  }
+
+  /** Kills these members at the same moment. */
+  async kill(...nodeIds: readonly number[]): Promise<void> {
+    await Promise.all(nodeIds.map((nodeId) => this.#cluster.kill(nodeId)));
+  }
+
+  /** Starts a version on the member's volume, and does not wait until it takes part. */
+  async startAs(nodeId: number, version: Version): Promise<void> {
+    this.#setVersion(nodeId, version);
+    await this.#cluster.start(nodeId);
+  }
+
+  /** Returns true if the member has logged this text since its last start. */
+  hasLogged(nodeId: number, text: string): boolean {
+    return this.#cluster.node(nodeId).logLines.some((line) => line.includes(text));
+  }
+
+  hasReceivedSnapshot(nodeId: number): boolean {
+    return this.hasLogged(nodeId, "a snapshot has arrived");
+  }
+
+  async appliedIndex(nodeId: number): Promise<number> {
+    return (await this.#cluster.node(nodeId).status()).appliedIndex;
+  }
+
+  async untilWritten(load: { readonly acknowledgedCount: number }): Promise<void> {
+    const wanted = load.acknowledgedCount + WRITES_PER_STEP;
+    await this.until("writes are acknowledged", async () => load.acknowledgedCount >= wanted);
   }
 
   /** Resolves when that member leads. */
@@ -263,7 +304,7 @@ export class RollingCluster {
     }
   }
 
-  /** Writes after a look at more keys than the released version counts for a transaction. */
+  /** Writes after a look at more keys than the first format counts for a transaction. */
   async countManyKeys(nodeId: number): Promise<GrpcAnswer> {
     const requestRange = { ...MANY, countOnly: true };
     const success = Array.from({ length: 120 }, () => ({ requestRange }));
@@ -273,7 +314,7 @@ export class RollingCluster {
     });
   }
 
-  /** Writes after comparing so many keys that this version prepares the transaction if it can. */
+  /** Writes after comparing so many keys that the transaction is prepared. */
   async compareManyKeys(nodeId: number): Promise<GrpcAnswer> {
     const { CompareResult, CompareTarget } = etcdserverpb.Compare;
     const compare = { ...MANY, target: CompareTarget.VERSION, result: CompareResult.GREATER };
@@ -283,7 +324,7 @@ export class RollingCluster {
     });
   }
 
-  /** Deletes more keys than the released version does in one request. */
+  /** Deletes more keys than the first format allows in one request. */
   async deleteManyKeys(nodeId: number): Promise<GrpcAnswer> {
     return await this.#withManyKeys({ nodeId, count: 10_100 }, async (channel) => {
       const request = etcdserverpb.DeleteRangeRequest.encode(MANY).finish();
@@ -291,7 +332,7 @@ export class RollingCluster {
     });
   }
 
-  /** Writes more keys than the released version does in one transaction. */
+  /** Writes more keys than the first format allows in one transaction. */
   async putManyKeys(nodeId: number): Promise<GrpcAnswer> {
     const channel = GrpcChannel.open(this.#cluster.node(nodeId).addresses.client);
     try {
@@ -325,10 +366,10 @@ export class RollingCluster {
     }
   }
 
-  /** The lowest format version that the members say is in use. */
+  /** The lowest format version that the running members say is in use. */
   async formatVersionUsed(): Promise<number> {
     const statuses = await Promise.all(
-      this.members.map(async (nodeId) => await this.#cluster.node(nodeId).status()),
+      [...this.#cluster.nodes.values()].map(async (node) => await node.status()),
     );
     return Math.min(...statuses.map(({ formatVersionUsed }) => formatVersionUsed));
   }
@@ -343,41 +384,6 @@ export class RollingCluster {
       return (await this.formatVersionUsed()) === version;
     });
     this.#dependencies.report(`format version ${version} is in use`);
-  }
-
-  /**
-   * Starts the released program on the member's volume, which it must refuse, and this version
-   * again. Returns what the released one said.
-   */
-  async refusedBack(nodeId: number): Promise<string> {
-    await this.#cluster.kill(nodeId);
-    const args = this.#args.get(nodeId) ?? [];
-    this.#args.delete(nodeId);
-    const said = await this.#startAs(nodeId, "released").then(
-      // A member that was not refused would hold the volume, and outlive the run.
-      () => this.#cluster.kill(nodeId).then(() => "it has started"),
-      (error: unknown) => String(error),
-    );
-    this.#args.set(nodeId, args);
-    await this.#startAs(nodeId, "present");
-    await this.untilCaughtUp(nodeId);
-    return said;
-  }
-
-  /**
-   * A member of the released version joins a cluster that uses what it does not know. Returns how
-   * it refused the others.
-   */
-  async refusedJoin(nodeId: number): Promise<string> {
-    this.#cluster.programs.set(nodeId, this.#options.programs.released);
-    const node = await this.#cluster.joinAsLearner(nodeId);
-    let said = "";
-    await this.until("the released version refuses the cluster", async () => {
-      said = node.logLines.find((line) => line.includes("peer refused")) ?? "";
-      return said !== "";
-    });
-    await this.remove(nodeId);
-    return said;
   }
 
   /** All rows below `prefix`, by a linearizable read at that member. */
@@ -429,14 +435,7 @@ export class RollingCluster {
   }
 
   async #untilSnapshotArrived(nodeId: number): Promise<void> {
-    await this.until("the member was sent the state", async () =>
-      this.#cluster.node(nodeId).logLines.some((line) => line.includes("a snapshot has arrived")),
-    );
-  }
-
-  async #startAs(nodeId: number, version: Version): Promise<void> {
-    this.#setVersion(nodeId, version);
-    await this.#cluster.start(nodeId);
+    await this.until("the member was sent the state", async () => this.hasReceivedSnapshot(nodeId));
   }
 
   #setVersion(nodeId: number, version: Version): void {

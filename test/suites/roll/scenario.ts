@@ -1,19 +1,8 @@
-import type { GrpcAnswer } from "../../support/grpc-channel.ts";
-import {
-  FORMAT_VERSION_COMPARES,
-  FORMAT_VERSION_VALUE_FILES,
-} from "../../../src/model/format-versions.ts";
+import { FORMAT_VERSION_CHECKPOINTS } from "../../../src/model/format-versions.ts";
 import type { Random } from "../../support/random.ts";
-import { grantLongLease, revokeLongLease, useCheckpoints } from "./long-lease.ts";
-import { hasNewestLayout, type Release } from "./released-build.ts";
+import { useCheckpoints } from "./long-lease.ts";
+import { sendNewerRequests } from "./newer-requests.ts";
 import type { RollingCluster, Version } from "./rolling-cluster.ts";
-import {
-  checkCopied,
-  closeTenant,
-  copyToTenant,
-  declareTenant,
-  openTenant,
-} from "./tenant-copy.ts";
 import type { Writers } from "./writers.ts";
 
 export interface RollParts {
@@ -21,23 +10,15 @@ export interface RollParts {
   readonly writers: Writers;
   readonly random: Random;
   readonly report: (line: string) => void;
-  /** The released version. */
-  readonly release: Release;
   readonly isShort: boolean;
 }
 
-/** What one step leaves the writers time for: a step without writes would show nothing. */
-const WRITES_PER_STEP = 50;
-
 /**
- * Three members of the released version become ones of this version, released ones again, and a
- * mixture; leaders move, states go from one version to the other, members come and go meanwhile. In
- * the end all formats are used, two of them because all members support them. Until then, the
- * released version can be put back if it knows the others; afterwards it is refused. A release that
- * knows the newest layout can be put back until a request or a long lease needs a format that it
- * lacks.
+ * Upgrades three members of the supported release one at a time under writes, and takes members
+ * back after the cluster has used all its formats. Leaders move meanwhile, each version sends the
+ * other a snapshot, and the mixed cluster applies every kind of request.
  *
- * With `isShort`, the members are upgraded only once, and none comes or goes.
+ * Without `isShort`, the cluster is also rolled back and forth, and members come and go.
  *
  * @throws Error with what was lost or differs.
  */
@@ -47,36 +28,32 @@ export async function rollUnderWrites(parts: RollParts): Promise<void> {
     await roll(parts, "present");
     await roll(parts, "released");
   }
-  await cluster.restart(random.pick(cluster.members), "present");
+  await cluster.restartBySnapshot(random.pick(cluster.members), "present");
   if (!isShort) {
     await changeMembers(parts);
   }
-  await refuseNewerFormats(parts);
+  const checkStored = await sendNewerRequests(cluster, {
+    formatMax: FORMAT_VERSION_CHECKPOINTS,
+    round: 1,
+  });
+  report("the mixed cluster has applied every kind of request");
   for (const nodeId of shuffled(cluster.membersOf("released"), random)) {
+    await cluster.untilWritten(writers);
     await cluster.restart(nodeId, "present");
   }
-  await useNewerFormats(parts);
-  if (hasNewestLayout(parts.release)) {
-    await goBackAtLast(parts);
-    for (const nodeId of cluster.membersOf("released")) {
-      await cluster.restart(nodeId, "present");
-    }
-  }
-  await sendNewerRequests(parts, (format) => format >= FORMAT_VERSION_COMPARES);
   await useCheckpoints(cluster, report);
-  if (parts.release.formatVersionMax < (await cluster.formatVersionUsed())) {
-    await refuseRelease(parts);
-  } else {
-    // The release knows every format in use, so it must run beside this version until the end.
-    const nodeId = random.pick(cluster.members);
-    await cluster.restart(nodeId, "released");
-    await cluster.lead(nodeId);
-    report("the released version knows all formats in use, and can still be put back");
+  if (!isShort) {
+    await goBackAtLast(parts);
   }
-  await untilWritten(parts);
+  const last = random.pick(isShort ? cluster.members : cluster.membersOf("released"));
+  await cluster.restartBySnapshot(last, "released");
+  await cluster.lead(last);
+  await cluster.untilWritten(writers);
   await writers.stop();
-  await checkCopied(cluster);
-  await compareAll(parts);
+  await checkStored();
+  await writers.check(cluster);
+  const { index, hash } = await cluster.equalHash();
+  report(`all members hold every write, and the same at index ${index}: ${hash.slice(0, 16)}`);
   report(writers.summary);
 }
 
@@ -90,13 +67,13 @@ async function roll(parts: RollParts, version: Version): Promise<void> {
   const bySnapshot = order[random.below(order.length - 1)];
   for (const nodeId of order) {
     await cluster.lead(random.pick(cluster.members));
-    await untilWritten(parts);
+    await cluster.untilWritten(parts.writers);
     if (nodeId === bySnapshot) {
       await cluster.restartBySnapshot(nodeId, version);
     } else {
       await cluster.restart(nodeId, version);
     }
-    await untilWritten(parts);
+    await cluster.untilWritten(parts.writers);
   }
 }
 
@@ -110,99 +87,9 @@ async function changeMembers(parts: RollParts): Promise<void> {
   await cluster.lead(random.pick(cluster.membersOf("present")));
   await cluster.add(highest + 2, "released");
   for (const nodeId of leaving) {
-    await untilWritten(parts);
+    await cluster.untilWritten(parts.writers);
     await cluster.remove(nodeId);
   }
-}
-
-/** What each request that the first release does not know needs, in the order of the formats. */
-const NEWER_REQUESTS = [
-  { name: "Compact", format: 2, send: (cluster, nodeId) => cluster.compact(nodeId) },
-  { name: "LeaseGrant", format: 4, send: grantLongLease },
-  {
-    name: "Txn over many keys",
-    format: 5,
-    send: (cluster, nodeId) => cluster.countManyKeys(nodeId),
-  },
-  {
-    name: "DeleteRange of many keys",
-    format: 6,
-    // As the released version says it, so that a client can do what helps at once.
-    refusal: /^8 .* holds more than 10000 keys .*: delete it in smaller ranges$/,
-    send: (cluster, nodeId) => cluster.deleteManyKeys(nodeId),
-  },
-  {
-    name: "Txn of many operations",
-    format: 8,
-    refusal: /^3 etcdserver: too many operations in txn request$/,
-    send: (cluster, nodeId) => cluster.putManyKeys(nodeId),
-  },
-  { name: "UserAdd", format: 11, send: (cluster, nodeId) => cluster.addUser(nodeId) },
-  { name: "PutUser", format: 13, send: (cluster, nodeId) => cluster.putTenant(nodeId) },
-  { name: "PutUser for a copy", format: 13, send: declareTenant },
-  {
-    name: "Txn that compares many keys",
-    format: 14,
-    // Beside a released member, it is proposed in the older form.
-    refusal: /^answered$/,
-    send: (cluster, nodeId) => cluster.compareManyKeys(nodeId),
-  },
-  { name: "Spaces.Close", format: 15, send: closeTenant },
-  { name: "Spaces.Copy", format: 15, send: copyToTenant },
-  { name: "Spaces.Open", format: 15, send: openTenant },
-] as const satisfies readonly {
-  readonly name: string;
-  readonly format: number;
-  /** In place of the sentence that names the members to upgrade. */
-  readonly refusal?: RegExp;
-  readonly send: (cluster: RollingCluster, nodeId: number) => Promise<GrpcAnswer>;
-}[];
-
-/** A member of the released version could not apply what it does not know. */
-async function refuseNewerFormats(parts: RollParts): Promise<void> {
-  const { cluster, random, report, release } = parts;
-  const known = release.formatVersionMax;
-  for (const { format, ...request } of NEWER_REQUESTS.filter(({ format }) => format > known)) {
-    const { name, send } = request;
-    const [asked = 0] = shuffled(cluster.membersOf("present"), random);
-    let said = "";
-    await cluster.until(`${name} reaches a leader`, async () => {
-      said = wordsOf(await send(cluster, asked));
-      return !said.startsWith("14 ");
-    });
-    const refusal =
-      "refusal" in request
-        ? request.refusal
-        : new RegExp(
-            `^9 this needs format version ${format}.* node \\d+ knows up to ${known}: upgrade it`,
-          );
-    if (!refusal.test(said)) {
-      throw new Error(`${name} beside released members was answered: ${said}`);
-    }
-    report(`${name} at node ${asked}: ${said}`);
-  }
-}
-
-function wordsOf(answer: GrpcAnswer): string {
-  return answer.kind === "failed" ? `${answer.code} ${answer.message}` : answer.kind;
-}
-
-async function useNewerFormats(parts: RollParts): Promise<void> {
-  const { cluster, random, report, release } = parts;
-  await sendNewerRequests(parts, (format) => format < FORMAT_VERSION_VALUE_FILES);
-  const known = release.formatVersionMax;
-  if (known >= (await cluster.formatVersionUsed())) {
-    const nodeId = random.pick(cluster.members);
-    await cluster.restart(nodeId, "released");
-    report("the released version can still be put back");
-    await cluster.restart(nodeId, "present");
-  }
-  await revokeLongLease(cluster, random.pick(cluster.members));
-  await cluster.useFormatAtOnce(FORMAT_VERSION_VALUE_FILES);
-  await sendNewerRequests(
-    parts,
-    (format) => format > FORMAT_VERSION_VALUE_FILES && format < FORMAT_VERSION_COMPARES,
-  );
 }
 
 /**
@@ -222,9 +109,9 @@ async function goBackAtLast(parts: RollParts): Promise<void> {
     await cluster.restart(other, "released");
   }
   await cluster.lead(nodeId);
-  await untilWritten(parts);
+  await cluster.untilWritten(parts.writers);
   await cluster.until("the history is compacted", async () => {
-    return wordsOf(await cluster.compact(nodeId)) === "answered";
+    return (await cluster.compact(nodeId)).kind === "answered";
   });
   await cluster.remove(random.pick(others));
   await cluster.restart(nodeId, "released");
@@ -245,58 +132,6 @@ async function expectRows(
   if (intact.length !== cold.size) {
     throw new Error(`node ${nodeId} has ${intact.length} of ${cold.size} large values`);
   }
-}
-
-async function refuseRelease({ cluster, random, report, release }: RollParts): Promise<void> {
-  const known = release.formatVersionMax;
-  const back = await cluster.refusedBack(random.pick(cluster.members));
-  if (!new RegExp(`format version \\d+ and this program \\w+ up to ${known}:`).test(back)) {
-    throw new Error(`the released version was not refused by a volume of this one: ${back}`);
-  }
-  const join = await cluster.refusedJoin(Math.max(...cluster.members) + 1);
-  // The first release says it in other words.
-  if (!new RegExp(`this node(?:, \\d+, knows up| 1) to ${known}:`).test(join)) {
-    throw new Error(`the released version joined a cluster that it does not know: ${join}`);
-  }
-  report("the released version is refused by a volume and as a new member");
-}
-
-async function sendNewerRequests(
-  { cluster, random, report }: RollParts,
-  isNext: (format: number) => boolean,
-): Promise<void> {
-  for (const { name, format, send } of NEWER_REQUESTS.filter((request) => isNext(request.format))) {
-    const asked = random.pick(cluster.members);
-    const before = await cluster.formatVersionUsed();
-    const after = Math.max(before, format);
-    await cluster.until(`${name} is done once every member knows it`, async () => {
-      return wordsOf(await send(cluster, asked)) === "answered";
-    });
-    await cluster.until("all members say which format is in use", async () => {
-      return (await cluster.formatVersionUsed()) === after;
-    });
-    report(`${name} at node ${asked}; format version ${before} was in use and is now ${after}`);
-  }
-}
-
-async function untilWritten({ cluster, writers }: RollParts): Promise<void> {
-  const before = writers.acknowledgedCount;
-  await cluster.until("writes are acknowledged", async () => {
-    return writers.acknowledgedCount >= before + WRITES_PER_STEP;
-  });
-}
-
-async function compareAll({ cluster, writers, report }: RollParts): Promise<void> {
-  for (const nodeId of cluster.members) {
-    const problems = writers.compare(await cluster.read(nodeId, "roll/"));
-    if (problems.length > 0) {
-      throw new Error(
-        `node ${nodeId} holds something else than was written: ${problems.join("; ")}`,
-      );
-    }
-  }
-  const { index, hash } = await cluster.equalHash();
-  report(`all members hold every write, and the same at index ${index}: ${hash.slice(0, 16)}`);
 }
 
 function shuffled(members: readonly number[], random: Random): readonly number[] {

@@ -5,6 +5,7 @@ import { GrpcChannel } from "../../support/grpc-channel.ts";
 import { LedgerWriter, type Outcome, outcomeOfAnswer } from "../../support/ledger-writer.ts";
 import { poll } from "../../support/poll.ts";
 import type { Random } from "../../support/random.ts";
+import type { RollingCluster } from "./rolling-cluster.ts";
 
 const REQUEST_TIMEOUT_MS = 5000;
 const KEYS_PER_WRITER = 40;
@@ -31,7 +32,7 @@ interface Caller {
 }
 
 export interface WritersDependencies {
-  /** Client addresses of the members that run now. */
+  /** Returns the client addresses of the members, at least one. */
   readonly addresses: () => readonly string[];
   readonly random: Random;
 }
@@ -89,8 +90,20 @@ export class Writers {
     }
   }
 
+  /** @throws Error if a member holds something else than was written. Stop the writers first. */
+  async check(cluster: Pick<RollingCluster, "members" | "read">): Promise<void> {
+    for (const nodeId of cluster.members) {
+      const problems = this.#compare(await cluster.read(nodeId, "roll/"));
+      if (problems.length > 0) {
+        throw new Error(
+          `node ${nodeId} holds something else than was written: ${problems.join("; ")}`,
+        );
+      }
+    }
+  }
+
   /** @returns a sentence for each key that does not hold what it must. */
-  compare(rows: readonly etcdserverpb.RangeResponse["kvs"][number][]): readonly string[] {
+  #compare(rows: readonly etcdserverpb.RangeResponse["kvs"][number][]): readonly string[] {
     const found = new Map(rows.map((row) => [Buffer.from(row.key ?? []).toString(), row]));
     const problems: string[] = [];
     for (const [key, { acknowledged, unknown }] of this.#expected) {

@@ -1,8 +1,17 @@
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { encodeFormatContext } from "../../../src/core/members/member-context.ts";
 import { encodeConfChange } from "../../../src/raft/index.ts";
 import { FOREVER, MemoryCluster } from "../../support/memory-cluster.ts";
 import { bytes, rejection } from "../../support/node-harness.ts";
+
+// No format is newer than what every peer supports yet, so these tests let format 2 play that part.
+const floor = vi.hoisted(() => ({ version: 1 }));
+vi.mock(import("../../../src/model/format-versions.ts"), async (original) => ({
+  ...(await original()),
+  get PEER_FORMAT_MIN() {
+    return floor.version as 19;
+  },
+}));
 
 describe("what needs a newer format version", () => {
   let cluster = new MemoryCluster();
@@ -10,7 +19,33 @@ describe("what needs a newer format version", () => {
   afterEach(async () => {
     await cluster.close();
     cluster = new MemoryCluster();
+    floor.version = 1;
   });
+
+  it("is refused above the owner's limit", async () => {
+    cluster = new MemoryCluster({ formatLimit: () => 1 });
+    const leader = await cluster.startVoters(1);
+
+    const error = await cluster.during(rejection(leader.propose(bytes("newer"), FOREVER)));
+
+    expect(String(error)).toContain("version 2, but the cluster's owner allows at most 1");
+  });
+
+  it.each([1, 2])(
+    "works at node %i in spite of a silent member and a limit, if every peer must know it",
+    async (nodeId) => {
+      floor.version = 2;
+      cluster = new MemoryCluster({ formatLimit: () => 1 });
+      await cluster.startVoters(3);
+      cluster.network.cut(1, 3);
+      cluster.network.cut(2, 3);
+      const { node } = cluster.member(nodeId);
+
+      await cluster.during(node.propose(bytes("newer"), FOREVER));
+
+      expect(node.status().formats.used).toBe(2);
+    },
+  );
 
   it("is refused at any member until all know it, learners too, and says who does not", async () => {
     cluster.formatVersions.set(3, 1);

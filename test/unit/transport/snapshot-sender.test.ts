@@ -1,13 +1,9 @@
-import { createHash } from "node:crypto";
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
+import { raft } from "../../../src/gen/proto.js";
 import type { PeerDialer } from "../../../src/transport/peer-dialer.ts";
 import { SnapshotSender } from "../../../src/transport/snapshot-sender.ts";
-import {
-  decodeSnapshotPart,
-  encodeReceived,
-  encodeSnapshotAccepted,
-} from "../../../src/transport/stream-codec.ts";
+import { encodeSnapshotAccepted } from "../../../src/transport/stream-codec.ts";
 import { TransportMetrics } from "../../../src/transport/transport-metrics.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { chunksOf, snapshotMessage, TestChunks } from "../../compliance/transport.ts";
@@ -64,21 +60,13 @@ function sendTo(accepted: Uint8Array): Sending {
 }
 
 describe("SnapshotSender", () => {
-  const sha256 = createHash("sha256")
-    .update(Buffer.concat(chunksOf(2)))
-    .digest("hex");
-
-  it.each([
-    ["sends a SHA-256 to an older release, which requires it", encodeReceived(0), sha256],
-    ["omits the SHA-256 if the receiver allows that", encodeSnapshotAccepted(), ""],
-  ])("%s", async (_, accepted, expected) => {
+  it("sends the fields without which release 0.7.0 would use a hash", async () => {
+    const accepted = encodeSnapshotAccepted();
     const { requests, outcome } = sendTo(accepted);
 
     expect(await outcome).toBe("finished");
-    const parts = requests.slice(1).map(decodeSnapshotPart);
-    const end = parts.find((part) => part.kind === "end");
-    expect(parts[0]).toMatchObject({ kind: "message", isHashed: expected !== "" });
-    expect(Buffer.from(end?.sha256 ?? [0]).toString("hex")).toBe(expected);
+    expect(raft.v1.SendSnapshotResponse.decode(accepted).hashIsOptional).toBe(true);
+    expect(raft.v1.SendSnapshotRequest.decode(requests[1]!).omitsHash).toBe(true);
   });
 
   it("gives up on a peer that stays silent", async () => {

@@ -147,8 +147,8 @@ export function encodeKvCommand(command: KvCommand): Uint8Array {
 
 /**
  * Wraps an encoded command with its caller, whose rights every member checks when it applies the
- * entry. If the caller is not authenticated, the command stays unwrapped, so older releases can
- * read it.
+ * entry. If the caller is not authenticated, the command stays unwrapped, and needs no newer
+ * format.
  */
 export function encodeCalled(caller: Caller, command: Uint8Array): Uint8Array {
   if (caller.kind === "anonymous" || caller.kind === "unproven") {
@@ -400,9 +400,8 @@ function readHead(reader: ByteReader, what: "command" | "result"): Head {
     (type < TYPE_KEYSPACE || format >= KV_FORMAT_KEYSPACES) &&
     (type < TYPE_LEASE_CHECKPOINT || format >= KV_FORMAT_CHECKPOINTS);
   if (!isKnown) {
-    // The type is newer than the format version that the bytes claim. Older releases, which do not
-    // know the type at all, refuse it with this same message. The message must match, because all
-    // members must produce the same result for a log entry.
+    // The type is newer than the format version that the bytes claim. The release that wrote such
+    // an entry refused it with this message, and a replay of its log must give the same result.
     throw undecodable(`there is no ${what} of type ${type}`);
   }
   return { format, type };

@@ -38,7 +38,7 @@ export interface KvDeleteRangeCommand {
 }
 
 /**
- * Deletes a range with any number of keys. Older releases do not know this command, so a deletion
+ * Deletes a range with any number of keys. This command needs a count of the keys, so a deletion
  * is proposed in this form only after it was refused as a `KvDeleteRangeCommand`. Both have the
  * same result.
  */
@@ -115,16 +115,16 @@ export interface KvTxnCommand {
   readonly failure: readonly KvTxnOperation[];
   /**
    * If set, only keys that are actually read count against the transaction's limit on keys read;
-   * keys that a range request merely counts do not. Older releases do not know this field, so it is
-   * set only to retry a transaction that was refused for exceeding that limit. It is never set on a
+   * keys that a range request merely counts do not. This field needs format version 5, and is set
+   * only to retry a transaction that was refused for exceeding that limit. It is never set on a
    * nested transaction.
    */
   readonly paysForReadKeys?: true;
   /**
    * If set, the transaction may have more operations and a larger result, and keys that it only
-   * counts do not use up its limit on keys read. Older releases do not know this field, so it is
-   * set only to retry a transaction that was refused for exceeding the normal limits. It is never
-   * set on a nested transaction.
+   * counts do not use up its limit on keys read. This field needs format version 8, and is set only
+   * to retry a transaction that was refused for exceeding the normal limits. It is never set on a
+   * nested transaction.
    */
   readonly isLarge?: true;
   /**

@@ -12,7 +12,6 @@ import type { KvRangeRequest } from "../commands/query.ts";
 import { isWithinBounds, type RangeSource } from "../reading/range.ts";
 import { type KeyBounds, keyBounds } from "../rows/key-bounds.ts";
 import { isWithin } from "../rows/large-deletions.ts";
-import { latestKey } from "../rows/layout.ts";
 import { headAt } from "../rows/records-at.ts";
 import { decodeHead } from "../rows/stored-record.ts";
 import type { ValueVersion } from "../rows/value-copies.ts";
@@ -42,27 +41,25 @@ export function whyNotWithLostValues(
   state: {
     readonly lost: readonly ValueVersion[];
     readonly source: RangeSource;
-    readonly hasOlderMembers: () => boolean;
   },
 ): ProposalRefusal | null {
   if (command.type !== "put" && command.type !== "deleteRange" && command.type !== "txn") {
     return null;
   }
-  const { lost, source, hasOlderMembers } = state;
+  const { lost, source } = state;
   const reads = readsOf(command);
   const isNeeded = (version: ValueVersion): boolean => {
     const own = reads.filter(({ bounds }) => isWithin(version.key, bounds));
     return (
       own.length > 0 &&
       (loadsAsLatest(command, version, source) ||
-        own.some((read) => loadsFromPast(read, version, source)) ||
-        (own.some((read) => olderReleasesLoad(read, version, source)) && hasOlderMembers()))
+        own.some((read) => loadsFromPast(read, version, source)))
     );
   };
   return reads.length > 0 && lost.some(isNeeded) ? NEEDS_LOST_VALUE : null;
 }
 
-/** Returns the reads of all branches that could load a value, in this release or an older one. */
+/** Returns the reads of all branches that could load a value. */
 function readsOf(operation: KvTxnOperation): readonly KeyRead[] {
   switch (operation.type) {
     case "put":
@@ -110,23 +107,6 @@ function loadsFromPast({ request }: KeyRead, version: ValueVersion, source: Rang
     decodeHead(record).modRevision === version.modRevision &&
     mayLoad(request, record)
   );
-}
-
-/**
- * Releases up to 0.4.0 load the values of all stored keys that a read passes, and of any version of
- * them at an explicit revision. Only a count of a range at the latest revision loads none.
- */
-function olderReleasesLoad(
-  { request }: KeyRead,
-  { key, modRevision }: ValueVersion,
-  source: RangeSource,
-): boolean {
-  if (request !== undefined && request.revision > 0) {
-    return true;
-  }
-  const isCount = request?.countOnly === true && request.rangeEnd.length > 0;
-  const row = isCount ? null : source.past().view.get(latestKey(key));
-  return row !== null && decodeHead(row).modRevision === modRevision;
 }
 
 /** True if a range that reaches this record may return its value or sort by it. */

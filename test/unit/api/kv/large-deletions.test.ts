@@ -1,13 +1,12 @@
 import { Buffer } from "node:buffer";
 import { beforeEach, describe, expect, it } from "vitest";
 import {
+  nextSweep,
   type ProposalSteps,
   proposeBehindDeletions,
   proposeDeletion,
-  proposeDeletionSweep,
 } from "../../../../src/api/kv/large-deletions.ts";
 import { rejectionError } from "../../../../src/api/status.ts";
-import { RaftError } from "../../../../src/core/errors.ts";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import { decodeKvResult } from "../../../../src/state-machine/kv/commands/command.ts";
 import { DELETE_KEYS_MAX } from "../../../../src/state-machine/kv/writing/deletion-rules.ts";
@@ -54,7 +53,7 @@ describe("the deletion of very many keys", () => {
     expect(proposed).toEqual(["deleteRange", "deleteLargeRange"]);
   });
 
-  async function sweepsOfSharedCluster(): Promise<number> {
+  it("takes steps of 250 keys if several users share the cluster", async () => {
     for (const name of ["ann", "bob"]) {
       await kv.done({ type: "auth", change: { type: "userAdd", name, hash: null } });
     }
@@ -65,26 +64,10 @@ describe("the deletion of very many keys", () => {
     expect(proposed).toEqual(["deleteLargeRange"]);
     let sweeps = 0;
     for (; kv.machine.settledRevision() < kv.machine.revision(); sweeps += 1) {
-      await proposeDeletionSweep(kv.machine, steps.propose);
+      await steps.propose(nextSweep(kv.machine));
     }
     expect(kv.shown({ keysOnly: true })).toHaveLength(1);
-    return sweeps;
-  }
-
-  it("takes steps of 250 keys if several users share the cluster", async () => {
-    expect(await sweepsOfSharedCluster()).toBe(Math.ceil(KEYS / 250));
-  });
-
-  it("takes steps of 2,000 keys while a member does not know the short ones", async () => {
-    before = async (command) => {
-      if (command.type === "sweep" && command.isShort === true) {
-        const detail = { code: "STATE_MACHINE", rejection: "FAILED_PRECONDITION" } as const;
-        throw new RaftError("this needs format version 14", detail);
-      }
-      await Promise.resolve();
-    };
-
-    expect(await sweepsOfSharedCluster()).toBe(Math.ceil(KEYS / 2000));
+    expect(sweeps).toBe(Math.ceil(KEYS / 250));
   });
 
   it("is refused with a sentence where they are to be returned", async () => {
@@ -93,21 +76,6 @@ describe("the deletion of very many keys", () => {
       message: expect.stringMatching(/too many to be returned: delete it without prev_kv/),
     });
     expect(kv.range({ countOnly: true })).toMatchObject({ count: KEYS + 1 });
-  });
-
-  it("is refused as before while a member does not know it", async () => {
-    before = async ({ type }) => {
-      if (type === "deleteLargeRange") {
-        const detail = { code: "STATE_MACHINE", rejection: "FAILED_PRECONDITION" } as const;
-        throw new RaftError("this needs format version 6", detail);
-      }
-      await Promise.resolve();
-    };
-
-    await expect(proposeDeletion(remove("k", "l"), steps)).rejects.toMatchObject({
-      code: RPC_CODE.RESOURCE_EXHAUSTED,
-      message: expect.stringMatching(/holds more than 10000 keys .* delete it in smaller ranges$/),
-    });
   });
 
   it("counts again where much has changed since", async () => {

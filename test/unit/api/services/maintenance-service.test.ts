@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { ETCD_3_7 } from "../../../../src/api/etcd-version.ts";
 import { createMaintenanceService } from "../../../../src/api/services/maintenance-service.ts";
 import type { ServedNode } from "../../../../src/api/served-node.ts";
 import { RaftError } from "../../../../src/core/errors.ts";
@@ -71,7 +70,6 @@ function setup(facts: Facts = {}) {
       clock,
       meters: { of: () => null },
       requestBytesMax: 1024,
-      etcdRelease: () => ETCD_3_7,
       token: { accepts: (found) => found === "Bearer token" },
       access: fakeAccess({
         node,

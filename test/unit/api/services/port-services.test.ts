@@ -4,7 +4,6 @@ import { AnonymousCalls } from "../../../../src/api/auth/auth-status.ts";
 import { applySteps } from "../../../../src/api/pipeline/apply-steps.ts";
 import { authenticate } from "../../../../src/api/pipeline/authenticate.ts";
 import { createPipelines } from "../../../../src/api/pipeline/pipelines.ts";
-import { ETCD_3_7 } from "../../../../src/api/etcd-version.ts";
 import { GrpcHealth } from "../../../../src/api/services/grpc-health.ts";
 import { createPortServices } from "../../../../src/api/services/port-services.ts";
 import { FairBudget } from "../../../../src/fairness/fair-budget.ts";
@@ -81,7 +80,6 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
     meters: { of: () => null, partyOf: () => null, valueBytes: () => 0 },
     fairness: fakeFairness(new ManualClock()),
     activity: { measure: refuse("the activity was asked") },
-    etcdRelease: () => ETCD_3_7,
     ...facts,
   };
   return createPortServices(environment, {

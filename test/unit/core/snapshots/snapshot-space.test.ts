@@ -17,7 +17,6 @@ beforeEach(() => {
 });
 
 interface Parts {
-  readonly knownByAll?: number;
   readonly mayGiveUpState?: boolean;
   readonly isLeading?: boolean;
 }
@@ -42,7 +41,7 @@ class CrampedStorage extends MemoryStorage {
   }
 }
 
-function createSpace({ knownByAll = 3, mayGiveUpState = true, isLeading = false }: Parts = {}): {
+function createSpace({ mayGiveUpState = true, isLeading = false }: Parts = {}): {
   readonly space: SnapshotSpace;
   readonly storage: CrampedStorage;
 } {
@@ -55,7 +54,6 @@ function createSpace({ knownByAll = 3, mayGiveUpState = true, isLeading = false 
         giveUpState: () =>
           isLeading ? { kind: "ignored", reason: "alreadyLeader" } : { kind: "stepped" },
       },
-      formats: { usable: knownByAll },
       loopTasks: async (task) => await task(),
       crashPoint: () => undefined,
       clock: {
@@ -147,10 +145,7 @@ describe("space for a snapshot", () => {
     expect(storage.isStateMissing()).toBe(true);
   });
 
-  it("is not made before all members know of such volumes, by a leader, or where it is not allowed", async () => {
-    const before = createSpace({ knownByAll: 2 });
-    expect(await receive(before.space, before.storage, [100])).toBe("received");
-    expect(await receive(before.space, before.storage, [95])).toMatch(/format version 3/);
+  it("is not made by a leader, or where it is not allowed", async () => {
     const leading = createSpace({ isLeading: true });
     expect(await receive(leading.space, leading.storage, [100])).toMatch(/no space/);
     const forbidden = createSpace({ mayGiveUpState: false });
@@ -158,7 +153,7 @@ describe("space for a snapshot", () => {
       /: enlarge the volume$/,
     );
 
-    for (const { storage } of [before, leading, forbidden]) {
+    for (const { storage } of [leading, forbidden]) {
       expect(storage.isStateMissing()).toBe(false);
     }
   });

@@ -1,10 +1,7 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { RaftError } from "../../../../src/core/errors.ts";
 import type { NodeStatus } from "../../../../src/core/node-status.ts";
-import {
-  FormatSwitch,
-  type FormatSwitchOptions,
-} from "../../../../src/process/chores/format-switch.ts";
+import { FormatSwitch } from "../../../../src/process/chores/format-switch.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 
@@ -30,7 +27,7 @@ describe("the use of a new storage format", () => {
     used = 6;
     refusal: Error | null = null;
 
-    constructor(delayMs: number, more: Partial<FormatSwitchOptions> = {}) {
+    constructor(delayMs: number) {
       const node = {
         isLeader: () => this.isLeader,
         status: () => {
@@ -46,7 +43,7 @@ describe("the use of a new storage format", () => {
         },
       };
       const dependencies = { node, clock: this.clock, logger: SILENT_LOGGER };
-      switches.push(new FormatSwitch({ version: 7, delayMs, ...more }, dependencies));
+      switches.push(new FormatSwitch({ version: 7, delayMs }, dependencies));
     }
 
     async pass(ms: number): Promise<void> {
@@ -83,33 +80,6 @@ describe("the use of a new storage format", () => {
     leader.isLeader = true;
     await leader.pass(1000);
     expect(leader.begun).toEqual([7]);
-  });
-
-  it("waits for both the delay and the need", async () => {
-    let isNeeded = true;
-    const leader = new Leader(HOUR_MS, { isNeeded: () => isNeeded });
-    await leader.pass(HOUR_MS - 1000);
-    isNeeded = false;
-    await leader.pass(HOUR_MS);
-    expect(leader.begun).toEqual([]);
-
-    isNeeded = true;
-    await leader.pass(1000);
-    expect(leader.begun).toEqual([7]);
-  });
-
-  it("begins at once in a new cluster, unless an older member was seen", async () => {
-    const founder = new Leader(HOUR_MS, { isFounder: true });
-    founder.isLeader = false;
-    await founder.pass(1000);
-    expect(founder.begun).toEqual([7]);
-
-    const mixed = new Leader(HOUR_MS, { isFounder: true });
-    mixed.known.set(3, 6);
-    await mixed.pass(1000);
-    mixed.known.set(3, 7);
-    await mixed.pass(HOUR_MS - 1000);
-    expect(mixed.begun).toEqual([]);
   });
 
   it("is tried again later if a member is missing", async () => {

@@ -19,7 +19,7 @@ interface FakeMember {
   knownFrom: number;
   /** The first entry for which the member wrote something else than the others. */
   oddFrom: number;
-  state: "up" | "down" | "older";
+  state: "up" | "down";
   exchange: MemberExchange;
   running: Disposable;
 }
@@ -82,14 +82,14 @@ class World {
       index > member.applied || index < Math.max(member.knownFrom, member.applied - RING)
         ? null
         : 10 * index + (index >= member.oddFrom ? nodeId : 0);
-    const ask = async (to: number, indexes: readonly number[]): Promise<ExchangeAnswer | null> => {
+    const ask = async (to: number, indexes: readonly number[]): Promise<ExchangeAnswer> => {
       this.calls += 1;
       await Promise.resolve();
       const other = this.member(to);
       if (other.state === "down" || member.state !== "up" || this.isCut(nodeId, to)) {
         throw new Error("no connection");
       }
-      return other.state === "older" ? null : other.exchange.answer(indexes);
+      return other.exchange.answer(indexes);
     };
     member.exchange = new MemberExchange(
       { nodeId },
@@ -107,8 +107,8 @@ class World {
 }
 
 describe("the comparison of writes", () => {
-  it("raises no alarm under load, with lag, restarts and an older member", async () => {
-    const world = new World([{}, {}, { applied: 5 }, { state: "older" }]);
+  it("raises no alarm under load, with lag, restarts and a member that is down", async () => {
+    const world = new World([{}, {}, { applied: 5 }, { state: "down" }]);
     for (const nodeId of [1, 2, 3]) {
       await world.run(7000, () => {
         world.apply(1000);
