@@ -20,7 +20,6 @@ const SELECTING_VARIABLES =
 
 interface Plan {
   readonly stages: readonly Stage[];
-  readonly environment: Readonly<Record<string, string>>;
   readonly isStrict: boolean;
 }
 
@@ -54,17 +53,16 @@ function readPlan(): Plan | string {
   const form = Object.keys(values).toSorted().join(" ");
   if (form === "full") {
     const shards = positionals.length === 0 ? Object.keys(SHARDS) : positionals;
-    return { stages: [PREPARATION, ...shards.map(shardStage)], environment: {}, isStrict: true };
+    return { stages: [PREPARATION, ...shards.map(shardStage)], isStrict: true };
   }
   if (positionals.length > 0) {
     throw new Error(`${positionals.join(" ")} must follow --full`);
   }
   switch (form) {
     case "":
-      // The roll and the upgrade tests then leave out the older releases.
-      return { stages: GATE, environment: { RAFT_NEWEST_RELEASES: "1" }, isStrict: true };
+      return { stages: GATE, isStrict: true };
     case "quick":
-      return { stages: QUICK, environment: {}, isStrict: false };
+      return { stages: QUICK, isStrict: false };
     case "list":
       return list();
     case "json list":
@@ -76,11 +74,11 @@ function readPlan(): Plan | string {
   }
 }
 
-async function carryOut({ stages, environment, isStrict }: Plan): Promise<number> {
+async function carryOut({ stages, isStrict }: Plan): Promise<number> {
   for (const name of Object.keys(process.env).filter((one) => SELECTING_VARIABLES.test(one))) {
     Reflect.deleteProperty(process.env, name);
   }
-  Object.assign(process.env, environment, { RAFT_NAME_SKIPS: "1" });
+  process.env["RAFT_NAME_SKIPS"] = "1";
   const interrupted = new AbortController();
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(name, () => interrupted.abort());

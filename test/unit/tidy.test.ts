@@ -32,6 +32,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   testing: ["client", "state-machine", "model", "utils"],
   "index.ts": [
     "process/member",
+    "process/process-outcome.ts",
     "client",
     "node.ts",
     "core",

@@ -102,9 +102,9 @@ export class Application implements ApplicationPort {
   }
 
   /**
-   * Returns the bytes to propose for a switch of the rules. It gets a stamp, so that the new version
-   * of a module can rely on stamps from its first command. Returns null while this member does not
-   * know the time, or cannot describe that version.
+   * Returns the bytes to propose for a switch of the rules. It gets a stamp, so that the new
+   * version of a module can rely on stamps from its first command. Returns null while this member
+   * does not know the time, or cannot describe that version.
    */
   encodeSwitch(rules: RulesVersions, version: number): Uint8Array | null {
     if (this.rows === null) {

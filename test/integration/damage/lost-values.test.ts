@@ -227,14 +227,14 @@ class Stores {
   }
 
   /** Returns a new state machine with empty caches, whose batches are never written. */
-  machine({ hasOlderMembers = false } = {}): KvStateMachine {
+  machine(): KvStateMachine {
     const store: StateStore = { view: () => this.damaged.view() };
     const repairs = {
       whenRepaired: () => null,
       observe: () => new DisposableStack(),
       unrepairedValues: () => LOST_VALUES,
     };
-    const options = { mayStoreOnce: () => true, hasOlderMembers: () => hasOlderMembers };
+    const options = { mayStoreOnce: () => true };
     return new KvStateMachine(options, { store, repairs });
   }
 
@@ -417,17 +417,6 @@ describe.each([
         await own.expect("avoids", (machine) => tryApply(machine, command));
       }
     }
-  });
-
-  it("keep out of the log what only a member of an older release would load", () => {
-    const check = (range: Keys & Partial<KvRangeRequest>): string | undefined =>
-      stores.machine({ hasOlderMembers: true }).checkProposal(called(txn(WRITE, get(range))))?.code;
-
-    expect(check({ ...LOST, countOnly: true })).toBe("FAILED_PRECONDITION");
-    expect(check({ ...PREFIX, keysOnly: true })).toBe("FAILED_PRECONDITION");
-    expect(check({ ...OLD, revision: 4 })).toBe("FAILED_PRECONDITION");
-    expect(check({ ...PREFIX, countOnly: true })).toBeUndefined();
-    expect(check(OLD)).toBeUndefined();
   });
 
   it("are not loaded after an overwrite in the same batch", async () => {

@@ -3,39 +3,24 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { LocalStore } from "../../../src/operator/local-host/local-store.ts";
 import {
-  checkReleasedHistory,
-  NoReleasedBuildError,
-  type Release,
+  hasReleasedHistory,
+  RELEASES,
   releasedBuild,
-  testedReleases,
+  SUPPORTED_RELEASE,
 } from "../../suites/roll/released-build.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
 import { note } from "../../support/note.ts";
+import { sized } from "../../support/test-size.ts";
 
 const SPEC = "  replicas: 3\n  resources: { limits: { memory: 256Mi } }\n";
 const PATIENT = "--timeout=600";
 
-/** Whether this clone has the release's commit. */
-async function hasHistoryOf(release: Release): Promise<boolean> {
-  try {
-    await checkReleasedHistory(release);
-    return true;
-  } catch (error) {
-    if (error instanceof NoReleasedBuildError) {
-      return false;
-    }
-    throw error;
-  }
-}
-
-const releases = await Promise.all(
-  testedReleases().map(async (release) => ({
-    release,
-    name: release.commit.slice(0, 8),
-    isHere: await hasHistoryOf(release),
-  })),
-);
+const isHere = await hasReleasedHistory();
+const releases = sized({ short: [SUPPORTED_RELEASE], full: RELEASES }).map((release) => ({
+  release,
+  name: release.commit.slice(0, 8),
+}));
 
 /**
  * Released programs ignore RAFTCTL_CLIENT_PORT, but they avoid the peer ports of a deleted cluster
@@ -57,7 +42,7 @@ async function reserveDefaultPorts(root: string): Promise<void> {
  */
 describe.each(releases)(
   "the folder of release $name (needs the repository's history)",
-  ({ release, isHere }) => {
+  ({ release }) => {
     let program: readonly [string, ...string[]] = [process.execPath];
 
     beforeAll(async () => {

@@ -20,7 +20,7 @@ describe("what members tell of themselves for clients", () => {
       receivers.every(({ discoveries }) => discoveries.length > 0),
     );
 
-    // As from a member of an older release.
+    // A member that serves no clients sends no introduction.
     expect([...second.transport.introductions()]).toEqual([[2, introduction]]);
     expect([...first.transport.introductions()]).toEqual([[2, introduction]]);
     await second.close();

@@ -35,8 +35,8 @@ export default defineStateMachine({
 
 /**
  * Upgrades a cluster whose definition has an index and trial runs, and then changes the index under
- * its name. Commands read the index at every step. Only the supported release is upgraded one member
- * at a time.
+ * its name. Commands read the index at every step. Only the supported release is upgraded one
+ * member at a time.
  *
  * @throws Error if the members differ.
  */

@@ -44,7 +44,8 @@ export function keyLoad({ cluster, release, random }: LoadParts): Load {
 
 /** Adds 1 to ever new counters of the release's own sample `samples/counter/counter.js`. */
 export function counterLoad({ cluster, release, random }: LoadParts): Load {
-  // The sample of 0.1.0 has the full interface of a state machine, and later ones keep rows of JSON.
+  // The sample of 0.1.0 has the full interface of a state machine, and later ones keep rows of
+  // JSON.
   const isJson = release.version !== "0.1.0";
   const writer = new LedgerWriter(
     async ({ key }) => {

@@ -34,8 +34,8 @@ export async function checkLongLease(cluster: RollingCluster, ID: number): Promi
 }
 
 /**
- * Begins the use of checkpoints, and checks that the first long lease keeps its remaining time at a new leader
- * that has received its checkpoint in a snapshot.
+ * Begins the use of checkpoints, and checks that the first long lease keeps its remaining time at a
+ * new leader that has received its checkpoint in a snapshot.
  */
 export async function useCheckpoints(
   cluster: RollingCluster,

@@ -18,8 +18,8 @@ interface Programs {
 
 /**
  * One volume goes from a released version to this one and then to its newest layout, each time
- * after a SIGKILL, and at last back if the release is supported. After each step, all revisions must
- * be complete.
+ * after a SIGKILL, and at last back if the release is supported. After each step, all revisions
+ * must be complete.
  *
  * @throws Error with the revision that differs.
  */

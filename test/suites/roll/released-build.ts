@@ -75,20 +75,6 @@ export const RELEASES: readonly Release[] = [
   SUPPORTED_RELEASE,
 ];
 
-/**
- * The releases that the roll and the upgrade tests run. By default these are all of them, and with
- * `RAFT_NEWEST_RELEASES=N` only the N newest.
- */
-export function testedReleases(): readonly Release[] {
-  const count = process.env["RAFT_NEWEST_RELEASES"] ?? String(RELEASES.length);
-  if (!/^[1-9]\d*$/.test(count)) {
-    throw new Error(
-      `RAFT_NEWEST_RELEASES is ${JSON.stringify(count)}: it must be an integer from 1`,
-    );
-  }
-  return RELEASES.slice(-Number(count));
-}
-
 const REPOSITORY = fileURLToPath(new URL("../../../", import.meta.url));
 const run = promisify(execFile);
 

@@ -1,17 +1,11 @@
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { afterEach, describe, expect, it } from "vitest";
 import { encodeFormatContext } from "../../../src/core/members/member-context.ts";
+import { PEER_FORMAT_MIN } from "../../../src/model/format-versions.ts";
 import { encodeConfChange } from "../../../src/raft/index.ts";
 import { FOREVER, MemoryCluster } from "../../support/memory-cluster.ts";
 import { bytes, rejection } from "../../support/node-harness.ts";
 
-// No format is newer than what every peer supports yet, so these tests let format 2 play that part.
-const floor = vi.hoisted(() => ({ version: 1 }));
-vi.mock(import("../../../src/model/format-versions.ts"), async (original) => ({
-  ...(await original()),
-  get PEER_FORMAT_MIN() {
-    return floor.version as 19;
-  },
-}));
+const NEXT = PEER_FORMAT_MIN + 1;
 
 describe("what needs a newer format version", () => {
   let cluster = new MemoryCluster();
@@ -19,22 +13,20 @@ describe("what needs a newer format version", () => {
   afterEach(async () => {
     await cluster.close();
     cluster = new MemoryCluster();
-    floor.version = 1;
   });
 
   it("is refused above the owner's limit", async () => {
     cluster = new MemoryCluster({ formatLimit: () => 1 });
     const leader = await cluster.startVoters(1);
 
-    const error = await cluster.during(rejection(leader.propose(bytes("newer"), FOREVER)));
+    const error = await cluster.during(rejection(leader.useFormat(NEXT, FOREVER)));
 
-    expect(String(error)).toContain("version 2, but the cluster's owner allows at most 1");
+    expect(String(error)).toContain(`the cluster's owner allows at most ${PEER_FORMAT_MIN},`);
   });
 
   it.each([1, 2])(
     "works at node %i in spite of a silent member and a limit, if every peer must know it",
     async (nodeId) => {
-      floor.version = 2;
       cluster = new MemoryCluster({ formatLimit: () => 1 });
       await cluster.startVoters(3);
       cluster.network.cut(1, 3);
@@ -65,11 +57,11 @@ describe("what needs a newer format version", () => {
     await cluster.during(leader.propose(bytes("as before"), FOREVER));
   });
 
-  it("counts a member that does not respond as one that does not know it", async () => {
+  it("counts a member that does not respond as one that knows only what every peer must", async () => {
     const leader = await cluster.startVoters(3);
     cluster.network.cut(1, 3);
 
-    const error = await cluster.during(rejection(leader.propose(bytes("newer"), FOREVER)));
+    const error = await cluster.during(rejection(leader.useFormat(NEXT, FOREVER)));
 
     expect(String(error)).toContain("node 3 does not respond: start it, or remove it");
     expect(leader.status().formats.known.get(3)).toBeNull();

@@ -1249,11 +1249,6 @@ mutants:
           if (crc32c(chunk.data) !== chunk.crc32c) {
         after: |-
           if (crc32c(chunk.data) < 0) {
-      - file: src/transport/snapshot-chunks.ts
-        before: |-
-          Buffer.from(this.#tally.sha256()).equals(end.sha256);
-        after: |-
-          Buffer.from(this.#tally.sha256()).length === end.sha256.length;
   - name: id-from-the-count-of-members
     group: operator
     rule: "an id is above every one ever used or reserved"

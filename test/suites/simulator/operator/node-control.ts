@@ -1,5 +1,6 @@
 import { WITHOUT_TLS } from "../../../support/service-fakes.ts";
 import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
+import { FORMAT_VERSIONS } from "../../../../src/model/format-versions.ts";
 import { initialClusterState } from "../../../../src/node.ts";
 import type { MemberSettings } from "../../../../src/api/member-settings.ts";
 import { createAdminService } from "../../../../src/api/services/admin-service.ts";
@@ -73,7 +74,7 @@ export class NodeControl implements ProcessControl {
     this.#service = createAdminService(
       {
         version: "0.1.0",
-        formatVersions: { min: 1, max: 1 },
+        formatVersions: FORMAT_VERSIONS,
         advertisePeerAddress: null,
         requestBytesMax: REQUEST_BYTES_MAX,
       },

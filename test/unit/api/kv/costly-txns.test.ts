@@ -2,7 +2,6 @@ import { Buffer } from "node:buffer";
 import { describe, expect, it } from "vitest";
 import { proposeTxn } from "../../../../src/api/kv/large-txns.ts";
 import { rejectionError } from "../../../../src/api/status.ts";
-import { RaftError } from "../../../../src/core/errors.ts";
 import type { Caller } from "../../../../src/model/caller.ts";
 import {
   decodeKvResult,
@@ -163,19 +162,6 @@ describe("a writing transaction that compares a range", () => {
       "read more than 500000 keys",
     );
     expect(member.forms).not.toContain("plain");
-  });
-
-  it("is proposed plainly beside an older member", async () => {
-    const member = await Member.with(UNPREPARED_WORK_MAX + 1);
-    member.meanwhile = async ({ preparedAt }) => {
-      if (preparedAt !== undefined) {
-        const detail = { code: "STATE_MACHINE", rejection: "FAILED_PRECONDITION" } as const;
-        throw new RaftError("this needs format version 14", detail);
-      }
-    };
-
-    expect(await member.send(txn([UNCHANGED]))).toMatchObject({ succeeded: true });
-    expect(member.forms).toEqual(["plain"]);
   });
 
   it("does not follow a noted key out of its range", async () => {

@@ -2,7 +2,6 @@ import { Buffer } from "node:buffer";
 import { beforeEach, describe, expect, it } from "vitest";
 import { proposeTxn, type TxnSteps } from "../../../../src/api/kv/large-txns.ts";
 import { rejectionError } from "../../../../src/api/status.ts";
-import { RaftError } from "../../../../src/core/errors.ts";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import { decodeKvResult } from "../../../../src/state-machine/kv/commands/command.ts";
 import {
@@ -38,23 +37,16 @@ describe("a transaction that writes", () => {
   let kv: KvDriver;
   /** The form of each proposal. */
   let proposed: string[];
-  let isKnownToAll: boolean;
   let steps: TxnSteps;
 
   beforeEach(() => {
     kv = new KvDriver();
     proposed = [];
-    isKnownToAll = true;
     steps = {
       machine: kv.machine,
       call: { signal: new AbortController().signal, caller: null },
       propose: async (command) => {
-        const form = formOf(command);
-        proposed.push(form);
-        if (form === "large" && !isKnownToAll) {
-          const detail = { code: "STATE_MACHINE", rejection: "FAILED_PRECONDITION" } as const;
-          throw new RaftError("this needs format version 8", detail);
-        }
+        proposed.push(formOf(command));
         const [result] = await kv.apply(command);
         if (result?.kind !== "applied") {
           throw rejectionError(result!.code, result!.message);
@@ -114,21 +106,6 @@ describe("a transaction that writes", () => {
       message: "etcdserver: too many operations in txn request",
     });
     expect(proposed).toEqual([]);
-  });
-
-  it("is refused as before while a member does not know the larger form", async () => {
-    isKnownToAll = false;
-    await kv.apply(put("a", "v".repeat(TXN_LIMITS.answerBytes / 2)));
-
-    await expect(proposeTxn(txn(puts(TXN_OPERATIONS_MAX + 1)), steps)).rejects.toMatchObject({
-      code: RPC_CODE.INVALID_ARGUMENT,
-      message: "etcdserver: too many operations in txn request",
-    });
-    await expect(proposeTxn(txn([put("z"), get("a"), get("a")]), steps)).rejects.toMatchObject({
-      code: RPC_CODE.RESOURCE_EXHAUSTED,
-      message: expect.stringContaining(`${TXN_LIMITS.answerBytes} bytes`),
-    });
-    expect(proposed).toEqual(["large", "first", "large"]);
   });
 });
 
