@@ -13,6 +13,8 @@ export interface Restore {
   readonly folder: string;
   /** The age identity file, if the backup is encrypted. */
   readonly encryptionKey?: string;
+  /** The options of the new member. */
+  readonly args?: readonly string[];
   /** Other builds than this package's. */
   readonly programs?: { readonly raftctl: string; readonly node: string };
 }
@@ -24,7 +26,7 @@ export interface Restore {
  * @throws Error if the restore fails, or if the member does not become ready.
  */
 export async function withRestoredNode<T>(
-  { source, revision, folder: parent, programs, encryptionKey }: Restore,
+  { source, revision, folder: parent, programs, encryptionKey, args = [] }: Restore,
   read: (node: RaftNodeProcess) => Promise<T>,
 ): Promise<T> {
   const folder = await mkdtemp(join(parent, "restored-"));
@@ -35,7 +37,11 @@ export async function withRestoredNode<T>(
       ["snapshot", "restore", source, `--data-dir=${join(folder, "data")}`, ...until],
       { folder, encryptionKey, ...(programs && { program: programs.raftctl }) },
     );
-    node = await RaftNodeProcess.start({ folder, ...(programs && { program: programs.node }) });
+    node = await RaftNodeProcess.start({
+      folder,
+      args,
+      ...(programs && { program: programs.node }),
+    });
     await node.lead({ clusterId: "restored" });
     return await read(node);
   } finally {

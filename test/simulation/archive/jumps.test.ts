@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { decodeChangeFile } from "../../../src/backup/archive/change-file.ts";
-import { FORMAT_VERSION_KEYSPACES } from "../../../src/model/format-versions.ts";
+import { FORMAT_VERSION_CHECKPOINTS } from "../../../src/model/format-versions.ts";
 import { restoreAndCompare, timelineIn } from "./checks.ts";
 import { createWorld, expectNewest, ROOMY, write } from "./scenes.ts";
 import { Writer } from "./writer.ts";
@@ -27,11 +27,11 @@ describe("an archive whose cluster skips revisions", () => {
     expect(await restoreAndCompare(world, { kind: "revision", revision })).toMatchObject({
       revision,
     });
-    // A restore accepts a jump only in a file with this version.
+    // A restore accepts a jump only in a file that has the cluster's format version.
     const versions = [...world.bucket]
       .flatMap(([name, bytes]) => (name.endsWith(".changes") ? decodeChangeFile(name, bytes) : []))
       .flatMap(({ last, formatVersion }) => (last > revision ? formatVersion : []));
-    expect(new Set(versions)).toEqual(new Set([FORMAT_VERSION_KEYSPACES]));
+    expect(new Set(versions)).toEqual(new Set([FORMAT_VERSION_CHECKPOINTS]));
   });
 
   it("has no gap if the tenant that caused a jump is deleted before the next poll", async () => {

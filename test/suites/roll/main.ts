@@ -14,6 +14,7 @@ import {
 import { Random } from "../../support/random.ts";
 import { changeIndexAfterUpgrade } from "./changed-index.ts";
 import { restoreOldBackups } from "./old-backups.ts";
+import { restoreOldCounter } from "./counter-backup.ts";
 import { counterLoad, keyLoad } from "./loads.ts";
 import { openOldVolumes } from "./old-volumes.ts";
 import { keepPastRevisions } from "./past-revisions.ts";
@@ -88,6 +89,10 @@ async function tryRelease(
   }
   await keepPastRevisions({ release, programs }, report);
   await restoreOldBackups({ release, programs }, report);
+  const counter = `--state-machine=${releasedFolder}/samples/counter/counter.js`;
+  if (release.formatVersionMax >= FORMAT_VERSION_STAMPS) {
+    await restoreOldCounter({ released: programs.released, args: [counter] }, report);
+  }
   const random = new Random(seed);
   const withCluster = async (
     args: readonly string[],
@@ -100,7 +105,6 @@ async function tryRelease(
       await cluster.close();
     }
   };
-  const counter = `--state-machine=${releasedFolder}/samples/counter/counter.js`;
   await withCluster([], (cluster) =>
     openOldVolumes({ cluster, release, load: keyLoad({ cluster, release, random }) }, report),
   );
