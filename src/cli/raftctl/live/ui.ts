@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { tmpdir } from "node:os";
 import { createDeferred } from "../../../utils/deferred.ts";
 import { ListenError } from "../../../utils/listen.ts";
 import { toError } from "../../../utils/thrown.ts";
@@ -45,17 +46,24 @@ export async function ui(context: CommandContext): Promise<ExitCode> {
     },
   );
   const address = await started(server);
+  let deleteRedirect: (() => Promise<void>) | undefined;
   try {
     terminal.out(resultLine(context, address, { url: address }));
     terminal.note("the dashboard is at this address until Ctrl-C");
     const opener = openerOf(process.platform, environment);
     const isWanted = terminal.outputIsTerminal === true && !command.flags.has("no-open");
     if (isWanted && opener !== null) {
-      openBrowser(opener, address);
+      deleteRedirect = await openBrowser(address, {
+        opener,
+        parent: tmpdir(),
+        failed: ({ message }) =>
+          terminal.note(`no browser was opened, so paste the address into one: ${message}`),
+      });
     }
     await Promise.race([feed.run(signal), bug.promise]);
   } finally {
     await server.close();
+    await deleteRedirect?.();
   }
   return EXIT_CODE.ok;
 }

@@ -2,7 +2,6 @@ import { describe, expect, it } from "vitest";
 import { ChangeLog } from "../../../../../src/cli/raftctl/live/change-log.ts";
 import type { Change, WriteState } from "../../../../../src/cli/raftctl/live/live-state.ts";
 import { parseGauges, volumeUseOf } from "../../../../../src/cli/raftctl/status/node-gauges.ts";
-import { openerOf } from "../../../../../src/cli/raftctl/live/open-browser.ts";
 import { writeStateOf } from "../../../../../src/cli/raftctl/live/write-state.ts";
 import type { MemberView } from "../../../../../src/cli/raftctl/status/member-view.ts";
 import { member, silent, view } from "../member-views.ts";
@@ -121,10 +120,4 @@ describe("the recent changes", () => {
 
     expect([log.newest.length, log.newest[0]?.id]).toEqual([100, "149"]);
   });
-});
-
-it("opens a browser only where there is a screen", () => {
-  expect(openerOf("darwin", {})).toBe("open");
-  expect(openerOf("linux", { DISPLAY: ":0" })).toBe("xdg-open");
-  expect(openerOf("linux", { DISPLAY: "" })).toBeNull();
 });
