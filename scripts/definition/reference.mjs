@@ -23,8 +23,9 @@ const NAMES_ONLY = new Map([
   ["options", " [Node options](node-options.md) explains each of them."],
   ["env[]", " A value can come from a `secretKeyRef` or `configMapKeyRef`."],
 ]);
-const ON_ANOTHER_PAGE = new Map([
-  ["backup.destination", "`spec.destination` in a [RaftBackup](raftbackup.md#spec)"],
+const LISTED_ELSEWHERE = new Map([
+  ["spec.backup.destination", "`spec.destination` in a [RaftBackup](raftbackup.md#spec)"],
+  ["status.destination", "`spec.destination`"],
 ]);
 /** Their rules are those of any container, or their descriptions say the same. */
 const WITHOUT_RULES = new Set([
@@ -91,7 +92,7 @@ function fieldsOf(root, rootName) {
         const names = Object.keys(element.properties).map((inner) => `\`${inner}\``);
         return [row(`Its fields are ${names.join(", ")}.${NAMES_ONLY.get(at)}`)];
       }
-      const place = places.get(element) ?? ON_ANOTHER_PAGE.get(at);
+      const place = places.get(element) ?? LISTED_ELSEWHERE.get(fullPath);
       places.set(element, `\`${fullPath}\``);
       if (place !== undefined) return [row(`It has the same fields as ${place}.`)];
       return [row(), ...linesOf(element, `${at}.`, `${indent}  `)];

@@ -17,7 +17,7 @@ export const BACKUP_REASONS: ReasonTexts<BackupReason> = {
     "Check `spec.clusterName`, or resume the cluster. The backup fails once `spec.timeoutSeconds` has passed.",
   ],
   Refused: [
-    "Kubernetes refuses to create the Job, or a Secret for the encryption or the bucket cannot be used.",
+    "Neither the backup nor its cluster has a destination, Kubernetes refuses to create the Job, or a Secret for the encryption or the bucket cannot be used.",
     "Correct the cause in the message. The backup fails once `spec.timeoutSeconds` has passed.",
   ],
   Running: "wait",

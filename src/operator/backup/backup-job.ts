@@ -13,6 +13,7 @@ import {
   identityLabels,
   type TokenHosts,
 } from "./destination-pod.ts";
+import { type BackupSettings, SETTINGS_ANNOTATION } from "./backup-settings.ts";
 import { folderOf, type RaftBackup } from "./raft-backup.ts";
 import type { JobSpec, PodSpec } from "../kube-runtime/kube-types.ts";
 import { closedAs } from "../crd/closed-cluster.ts";
@@ -28,6 +29,7 @@ const ANSWER_MAX_SECONDS = 40;
 type JobManifest = WritableObject & { readonly spec: JobSpec };
 
 interface JobFacts {
+  readonly settings: BackupSettings;
   readonly image: string;
   readonly clusterID: string;
   readonly tokenHosts?: TokenHosts;
@@ -42,14 +44,19 @@ export function buildBackupJob(
   facts: JobFacts,
 ): JobManifest {
   const jobName = backupJobName(backup.metadata.name);
-  return buildOwnedJob(backup, cluster, { jobName, pod: podSpec(backup, cluster, facts) });
+  const pod = podSpec(backup, cluster, facts);
+  return buildOwnedJob(backup, cluster, { jobName, pod, settings: facts.settings });
 }
 
 /** Builds a Job that belongs to a RaftBackup. */
 export function buildOwnedJob(
   { metadata, spec }: RaftBackup,
   cluster: RaftCluster,
-  { jobName, pod }: { readonly jobName: string; readonly pod: PodSpec },
+  {
+    jobName,
+    pod,
+    settings,
+  }: { readonly jobName: string; readonly pod: PodSpec; readonly settings: BackupSettings },
 ): JobManifest {
   const { name, namespace } = cluster.metadata;
   const labels = {
@@ -67,6 +74,7 @@ export function buildOwnedJob(
     name: jobName,
     namespace,
     labels,
+    annotations: { [SETTINGS_ANNOTATION]: JSON.stringify(settings) },
     ownerReferences: [owner],
   };
   return {
@@ -79,7 +87,7 @@ export function buildOwnedJob(
       ttlSecondsAfterFinished: JOB_KEPT_SECONDS,
       template: {
         metadata: podMetadata(cluster, {
-          labels: { ...labels, [CLIENT_OF_LABEL]: name, ...identityLabels(spec.destination) },
+          labels: { ...labels, [CLIENT_OF_LABEL]: name, ...identityLabels(settings.destination) },
         }),
         spec: pod,
       },
@@ -90,10 +98,11 @@ export function buildOwnedJob(
 function podSpec(
   { spec }: RaftBackup,
   cluster: RaftCluster,
-  { image, clusterID, tokenHosts, prunes = true }: JobFacts,
+  { settings, image, clusterID, tokenHosts, prunes = true }: JobFacts,
 ): PodSpec {
   const { name, namespace } = cluster.metadata;
-  const { destination, encryption, keepForever = false } = spec;
+  const { destination, encryption } = settings;
+  const { keepForever = false } = spec;
   // A backup is kept by naming the subfolder, and not by an option, so that an older image can make
   // the backup before its upgrade. With `--keep`, that image would prune the subfolder.
   const [keep, keepDays] = keepForever || !prunes ? [] : [spec.keep, spec.keepDays];

@@ -17,6 +17,7 @@ import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { BACKUPS_WAIT, backupsWait } from "../crd/closed-cluster.ts";
 import type { TokenHosts } from "./destination-pod.ts";
 import { buildBackupJob } from "./backup-job.ts";
+import { settingsOfJob, settingsToUse, usedSettings } from "./backup-settings.ts";
 import { isStuck, messageOf, pendingStatus, statusOf, type StuckReason } from "./backup-status.ts";
 import {
   hasUnknownResult,
@@ -32,7 +33,6 @@ import { followKeepForever } from "./keep-forever.ts";
 import {
   hasEnded,
   isOwnJob,
-  placeOf,
   type RaftBackup,
   type RaftBackupStatus,
   toRaftBackup,
@@ -238,7 +238,8 @@ export class BackupReconciler implements Reconciler {
       return await this.#start(backup, ref, signal);
     }
     const message = `${describeRef(ref)} was deleted before it had ended`;
-    return this.#statusAfter(backup, { kind: "failed", reason: "JobDeleted", message }, startedAt);
+    const outcome = { kind: "failed", reason: "JobDeleted", message } as const;
+    return { ...this.#statusAfter(backup, outcome, startedAt), ...usedSettings(backup) };
   }
 
   async #follow(
@@ -264,7 +265,7 @@ export class BackupReconciler implements Reconciler {
     // RaftBackup's status.
     const isLate = outcome.kind === "failed" && outcome.reason === "DeadlineExceeded";
     const before = messageOf(backup);
-    return this.#statusAfter(
+    const status = this.#statusAfter(
       backup,
       isLate
         ? {
@@ -274,6 +275,7 @@ export class BackupReconciler implements Reconciler {
         : outcome,
       startedAt,
     );
+    return { ...status, ...(settingsOfJob(job) ?? usedSettings(backup)) };
   }
 
   async #start(backup: RaftBackup, ref: ObjectRef, signal: AbortSignal): Promise<RaftBackupStatus> {
@@ -296,17 +298,21 @@ export class BackupReconciler implements Reconciler {
         this.#nowMs(),
       );
     }
-    const { destination, encryption } = backup.spec;
+    const settings = settingsToUse(backup, ready.cluster);
+    if (settings === null) {
+      const message = `the backup has no destination: set spec.backup in RaftCluster ${clusterName}, or create a RaftBackup with spec.destination`;
+      return this.#statusWithoutJob(backup, { reason: "Refused", message });
+    }
+    const { destination, encryption } = settings;
     const keys = { ...backup.metadata, destination, encryption, use: "write" } as const;
-    const problem =
-      whyNotPlaintext(backup, ready.cluster) ??
-      (await whyNotUsableSecrets(this.#client, keys, signal));
+    const problem = await whyNotUsableSecrets(this.#client, keys, signal);
     if (problem !== null) {
       return this.#statusWithoutJob(backup, { reason: "Refused", message: problem });
     }
     const prunes = this.#own.mayPrune(backup);
     const manifest = buildBackupJob(backup, ready.cluster, {
       ...ready,
+      settings,
       prunes,
       tokenHosts: this.#tokenHosts,
     });
@@ -319,7 +325,7 @@ export class BackupReconciler implements Reconciler {
       }
       return this.#statusWithoutJob(backup, { reason: "Refused", message: error.message });
     }
-    return this.#statusAfter(backup, STARTING, this.#now());
+    return { ...this.#statusAfter(backup, STARTING, this.#now()), ...settings };
   }
 
   /**
@@ -419,17 +425,6 @@ export class BackupReconciler implements Reconciler {
 }
 
 const STARTING: JobOutcome = { kind: "running", state: "starting", problem: null };
-
-/** An older image does not notice that the folder above the kept snapshots is encrypted. */
-function whyNotPlaintext({ spec }: RaftBackup, cluster: RaftCluster): string | null {
-  const schedule = cluster.spec.backup;
-  return spec.keepForever === true &&
-    spec.encryption === undefined &&
-    schedule?.encryption !== undefined &&
-    placeOf(schedule.destination) === placeOf(spec.destination)
-    ? "the cluster's backups in this destination are encrypted, but this one has no spec.encryption: create it again with the value of the cluster's spec.backup.encryption"
-    : null;
-}
 
 function jobOf({ namespace, name }: RaftBackup["metadata"]): ObjectRef {
   return { kind: JOBS, namespace, name: backupJobName(name) };

@@ -8,7 +8,7 @@ import {
 import { textAt } from "../../utils/json.ts";
 import type { RaftBackupSpec } from "../../gen/raftbackup.d.ts";
 
-export type Destination = RaftBackupSpec["destination"];
+export type Destination = NonNullable<RaftBackupSpec["destination"]>;
 
 /** The bucket of a destination, with the settings that every provider has. */
 export interface DestinationBucket extends Bucket {

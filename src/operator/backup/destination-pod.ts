@@ -33,6 +33,7 @@ export const ATTEMPTS: Partial<JobSpec> = {
 /** Where the pod mounts the volume, if the backup destination is a volume and not a bucket. */
 export const VOLUME_PATH = "/backup";
 const ENCRYPTION_PATH = "/etc/raft/encryption";
+const URL_LOGIN = /^(https?:\/\/)[^/]*@/;
 const S3_KEYS = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"];
 
 /** The hosts beside a provider's own to which the administrator lets pods send tokens. */
@@ -134,7 +135,11 @@ function bucketOptions(
     // The option is given even if it is empty, because an image that lacks the provider refuses it.
     // Such an image might otherwise take the bucket's location for a local path.
     ...(PROVIDERS[provider].sendsTokens ? [`--token-hosts=${tokenHosts.join(",")}`] : []),
-    ...(endpoint === undefined ? [] : [`--${provider}-endpoint=${endpoint}`]),
+    // The CRD lets an S3 endpoint contain a user and a password. The S3 client ignores them, and
+    // every account of the Kubernetes node could read them in the pod's arguments.
+    ...(endpoint === undefined
+      ? []
+      : [`--${provider}-endpoint=${endpoint.replace(URL_LOGIN, "$1")}`]),
   ];
 }
 

@@ -6,6 +6,7 @@ import { JOBS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { toRaftCluster } from "../kubernetes-host/raft-cluster.ts";
 import { buildOwnedJob } from "./backup-job.ts";
+import { usedSettings } from "./backup-settings.ts";
 import { pathOf } from "./destination-bucket.ts";
 import {
   buildDestinationPod,
@@ -98,12 +99,13 @@ async function startJob(
   { client, defaultImage, tokenHosts }: Dependencies,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const { clusterName, destination } = backup.spec;
+  const { clusterName } = backup.spec;
+  const settings = usedSettings(backup);
   const location = backup.status?.location ?? "";
   const kept = isKeptPath(location);
   const command = kept ? "release" : "keep";
   const advice = `run raftctl snapshot ${command} on the file instead`;
-  if (!location.endsWith(".snapshot")) {
+  if (settings === null || !location.endsWith(".snapshot")) {
     return `the name of its file is unknown; ${advice}`;
   }
   const { namespace } = backup.metadata;
@@ -112,6 +114,7 @@ async function startJob(
     return `the Job needs the pod settings of RaftCluster ${clusterName}, which does not exist; ${advice}`;
   }
   const cluster = toRaftCluster(found);
+  const { destination } = settings;
   const file = locationIn(destination, pathOf(location));
   const pod = buildDestinationPod(destination, cluster, {
     image: defaultImage,
@@ -121,7 +124,11 @@ async function startJob(
     volumes: [],
   });
   try {
-    const manifest = buildOwnedJob(backup, cluster, { jobName: jobName(backup, kept), pod });
+    const manifest = buildOwnedJob(backup, cluster, {
+      jobName: jobName(backup, kept),
+      pod,
+      settings,
+    });
     await client.create(JOBS, manifest, signal);
     return null;
   } catch (error) {

@@ -21,7 +21,6 @@ function isRaftBackup(object: KubeObject): object is RaftBackup {
   return (
     object.metadata.namespace !== undefined &&
     textAt(object, "spec", "clusterName") !== null &&
-    isRecord(valueAt(object, "spec", "destination")) &&
     typeof valueAt(object, "spec", "timeoutSeconds") === "number" &&
     (status === undefined || isRecord(status))
   );

@@ -1,6 +1,7 @@
 import type { ClusterEvent, RaftCluster } from "../crd/api-types.ts";
 import { copiedCluster, NOT_RESTORED, restoreHashOf } from "../crd/cluster-record.ts";
 import { whyNotUsableSecrets } from "./pod-secrets.ts";
+import { usedSettings } from "./backup-settings.ts";
 import { pathOf } from "./destination-bucket.ts";
 import type { TokenHosts } from "./destination-pod.ts";
 import { followJob } from "./follow-job.ts";
@@ -285,13 +286,18 @@ async function findSource(
     const state = backup === null ? "does not exist" : "is not complete";
     throw invalid(`the RaftBackup ${name} of spec.bootstrap.restore.backupName ${state}`);
   }
-  const { destination } = backup.spec;
+  const used = usedSettings(backup);
+  if (used === null) {
+    throw invalid(
+      `the RaftBackup ${name} has no record of its destination: replace spec.bootstrap.restore.backupName with source and path`,
+    );
+  }
   const { location } = backup.status;
   return {
-    destination,
+    destination: used.destination,
     path: pathOf(location),
     ...wanted,
-    encryption: encryption ?? backup.spec.encryption,
+    encryption: encryption ?? used.encryption,
   };
 }
 

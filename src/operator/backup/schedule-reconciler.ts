@@ -13,6 +13,7 @@ import { hasCustomMachine } from "../crd/custom-machine.ts";
 import { backupsWait, closedAs } from "../crd/closed-cluster.ts";
 import { RECORD_ANNOTATION } from "../crd/record.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
+import { usedSettings } from "./backup-settings.ts";
 import { hasUnknownResult, type OwnSchedules } from "./copied-backups.ts";
 import { placeOf, toRaftBackup } from "./raft-backup.ts";
 import { isKeptPath } from "../../utils/kept-backups.ts";
@@ -73,12 +74,15 @@ export class ScheduleReconciler implements Reconciler {
     const { clusterID } = cluster.status;
     const isFound = (location = `/${clusterID}/`): boolean =>
       location.includes(`/${clusterID}/`) && !isKeptPath(location);
-    const others = all.filter(
-      ({ spec, status }) =>
-        isFound(status?.location) &&
-        spec.clusterName === key.name &&
-        placeOf(spec.destination) === placeOf(schedule.destination),
-    );
+    const others = all.filter((backup) => {
+      const used = usedSettings(backup);
+      return (
+        isFound(backup.status?.location) &&
+        backup.spec.clusterName === key.name &&
+        used !== null &&
+        placeOf(used.destination) === placeOf(schedule.destination)
+      );
+    });
     const nowMs = this.#nowMs();
     const { due, status, outdated } = planSchedule(schedule, {
       before: cluster.status.backup,

@@ -74,11 +74,12 @@ spec:
             spec:
               description: What is saved, and where.
               type: object
-              required: [clusterName, destination]
+              required: [clusterName]
               x-kubernetes-validations:
                 - rule: >-
                     self.clusterName == oldSelf.clusterName
-                    && self.destination == oldSelf.destination
+                    && has(self.destination) == has(oldSelf.destination)
+                    && (!has(self.destination) || self.destination == oldSelf.destination)
                     && self.timeoutSeconds == oldSelf.timeoutSeconds
                     && has(self.encryption) == has(oldSelf.encryption)
                     && (!has(self.encryption) || self.encryption == oldSelf.encryption)
@@ -94,12 +95,12 @@ spec:
                   minLength: 1
                   maxLength: 40
                 destination:
-                  description: Where the backups are kept.
+                  description: Where the backup is kept. If unset, the cluster's `spec.backup.destination` is used.
                   type: object
-                  x-kubernetes-validations:
+                  x-kubernetes-validations: &destinationRules
                     - rule: "(has(self.s3) ? 1 : 0) + (has(self.azure) ? 1 : 0) + (has(self.gcs) ? 1 : 0) + (has(self.volume) ? 1 : 0) == 1"
                       message: "must have exactly one of s3, azure, gcs and volume"
-                  properties:
+                  properties: &destinationFields
                     s3:
                       description: A bucket at AWS or on another S3-compatible server.
                       type: object
@@ -244,7 +245,7 @@ spec:
                             - rule: "!self.matches('(^|/)[.][.](/|$)')"
                               message: "must not contain the path segment .."
                 encryption:
-                  description: Encrypts the backup in the age format before it leaves the pod. Keep a copy of the key outside the Kubernetes cluster.
+                  description: Encrypts the backup in the age format before it leaves the pod. If unset, the cluster's `spec.backup.encryption` is used, whatever the destination. Keep a copy of the key outside the Kubernetes cluster.
                   type: object
                   required: [secretName]
                   properties:
@@ -296,6 +297,21 @@ spec:
                   description: When the backup completed or failed.
                   type: string
                   format: date-time
+                destination:
+                  description: The destination with which the backup was started, from its own spec or from the cluster's.
+                  type: object
+                  x-kubernetes-validations: *destinationRules
+                  properties: *destinationFields
+                encryption:
+                  description: The key with which the backup was started, from its own spec or from the cluster's. If neither this field nor `spec.encryption` is set, the file is not encrypted.
+                  type: object
+                  required: [secretName]
+                  properties:
+                    secretName:
+                      description: The Secret that a restore of this backup needs.
+                      type: string
+                      minLength: 1
+                      maxLength: 253
                 location:
                   description: The location of the backup file, for `raftctl snapshot restore`. For a backup on a volume, it is the path in that volume.
                   type: string

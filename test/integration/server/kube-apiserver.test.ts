@@ -200,9 +200,10 @@ it.skipIf(!hasApiServer)(
         generation: 1,
       },
     });
-    for (const name of ["volume", "s3"]) {
+    for (const [name, destination] of Object.entries({ volume: { volume }, s3: { s3 } })) {
       const created = toRaftBackup(JSON.parse((await call("GET", `${url}/${name}`)).body));
-      const job = buildBackupJob(created, cluster, { image: "node:1", clusterID: "id" });
+      const facts = { settings: { destination }, image: "node:1", clusterID: "id" };
+      const job = buildBackupJob(created, cluster, facts);
       const jobs = "/apis/batch/v1/namespaces/default/jobs?fieldValidation=Strict";
       expect(await call("POST", jobs, job)).toMatchObject({ status: 201 });
     }

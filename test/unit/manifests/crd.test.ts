@@ -489,10 +489,10 @@ describe("the definition of RaftCluster", () => {
 
   it("has the same destinations for a schedule as for one backup", () => {
     const { destination } = backupCrd.spec.versions[0].schema.openAPIV3Schema.properties.spec
-      .properties as { destination: unknown };
+      .properties as { destination: object };
     const scheduled = specSchema.properties?.["backup"]?.properties?.["destination"];
 
-    expect(scheduled).toEqual(destination);
+    expect(scheduled).toEqual({ ...destination, description: "Where the backups are kept." });
   });
 
   const rules: {

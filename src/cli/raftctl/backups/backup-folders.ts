@@ -1,5 +1,6 @@
 import { locationText, parseLocation } from "../../../backup/bucket-providers.ts";
 import { withoutKeptFolder } from "../../../utils/kept-backups.ts";
+import { usedSettings } from "../../../operator/backup/backup-settings.ts";
 import {
   bucketOf,
   destinationFor,
@@ -58,9 +59,13 @@ export function currentFolder({ metadata, spec, status }: RaftCluster): FolderAc
 }
 
 /** Returns the folder that contains a RaftBackup's file, or null if the backup is not complete. */
-export function folderOfBackup({ spec, status }: RaftBackup): FolderAccess | null {
+export function folderOfBackup(backup: RaftBackup): FolderAccess | null {
+  const { status } = backup;
+  const used = usedSettings(backup);
   const location = status?.phase === "Complete" ? status.location : undefined;
-  return location === undefined ? null : accessTo(spec, parentOf(pathOf(location)));
+  return location === undefined || used === null
+    ? null
+    : accessTo(used, parentOf(pathOf(location)));
 }
 
 export function nameOf({ source, path }: FolderAccess): string {
@@ -115,7 +120,7 @@ function mentionedBy(
   const restoredFrom = source === undefined ? [] : [{ destination: source, encryption }];
   const settings: readonly Settings[] = [
     ...(backup === undefined ? [] : [backup]),
-    ...backups.map((one) => one.spec).toReversed(),
+    ...backups.flatMap((one) => usedSettings(one) ?? []).toReversed(),
     ...restoredFrom,
   ];
   const archived = (status?.earlierArchives ?? []).flatMap(({ folder, recoverableUntil }) => {

@@ -1,3 +1,4 @@
+import { usedSettings } from "../../../operator/backup/backup-settings.ts";
 import { messageOf } from "../../../operator/backup/backup-status.ts";
 import type { TimelineText } from "../../../backup/archive/timeline.ts";
 import { type RaftBackup, toRaftBackup } from "../../../operator/backup/raft-backup.ts";
@@ -172,7 +173,7 @@ function newestRestore({ cluster, backups, timeline, earlier }: KnownBackups): R
   if (newest === undefined) {
     return null;
   }
-  const { encryption } = newest.spec;
+  const encryption = usedSettings(newest)?.encryption;
   return { backupName: newest.metadata.name, ...(encryption && { encryption }) };
 }
 

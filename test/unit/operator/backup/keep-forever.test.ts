@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { BackupWorld, ENCRYPTION, FOLDER, S3 } from "./backup-world.ts";
+import { BackupWorld, FOLDER } from "./backup-world.ts";
 
 const USUAL = `s3://b/${FOLDER}1.snapshot`;
 const KEPT = `s3://b/${FOLDER}kept-forever/1.snapshot`;
@@ -37,15 +37,6 @@ describe("spec.keepForever", () => {
     await world.backup("one");
     expect((await world.backup("one")).status).toMatchObject({ kept: true, location: KEPT });
     expect(world.server.objects.list(world.server.kind("jobs"), null)).toHaveLength(1);
-  });
-
-  it("is refused without encryption where the schedule encrypts", async () => {
-    const backup = { schedule: "0 3 * * *", destination: { s3: S3 }, encryption: ENCRYPTION };
-    const world = await BackupWorld.start({ backup });
-    world.create("one", { keepForever: true });
-
-    expect(JSON.stringify((await world.backup("one")).status)).toContain("no spec.encryption");
-    expect(world.server.objects.list(world.server.kind("jobs"), null)).toEqual([]);
   });
 
   it("keeps and releases an existing backup, each time with a new Job", async () => {

@@ -396,33 +396,56 @@ it("is finished by the next operator wherever one is killed", async () => {
   }
 });
 
-it("uses the Secret of the named backup, and creates nothing while it is missing", async () => {
-  await using world = await startWorld();
+/** Starts a cluster that restores a complete RaftBackup of a cluster that is gone. */
+async function startFromBackup(more: {
+  readonly spec?: object;
+  readonly status?: object;
+}): Promise<World> {
+  const world = await startWorld();
   const { server } = world;
   server.create("raftbackups", {
     metadata: { name: "one" },
-    spec: {
-      clusterName: "old",
-      destination: RESTORE.source,
-      timeoutSeconds: 60,
-      encryption: ENCRYPTION,
-    },
+    spec: { clusterName: "old", timeoutSeconds: 60, ...more.spec },
   });
-  const status = { phase: "Complete", location: "s3://backups/1.snapshot" };
+  const status = { phase: "Complete", location: "s3://backups/1.snapshot", ...more.status };
   server.change("raftbackups", "one", { status }, "status");
   server.change("raftclusters", KEY.name, {
     spec: { bootstrap: { restore: { backupName: "one" } } },
   });
+  return world;
+}
+
+it("refuses a named backup whose destination is recorded nowhere", async () => {
+  await using world = await startFromBackup({});
 
   expect(await errorOf(ensure(world))).toMatchObject({
     code: "INVALID",
-    message: expect.stringContaining(
-      "Secret age of encryption.secretName does not exist",
-    ) as string,
+    message: expect.stringContaining("has no record of its destination") as string,
   });
-  expect([jobsIn(world), server.get("persistentvolumeclaims", "data-demo-0")]).toEqual([[], null]);
-
-  createKeySecret(server, "old-key");
-  await errorOf(ensure(world));
-  expect(jobOf(world).args).toContain("--encryption-key=/etc/raft/encryption");
 });
+
+it.each(["spec", "status"])(
+  "uses the Secret in the named backup's %s, and creates nothing while it is missing",
+  async (part) => {
+    await using world = await startFromBackup({
+      [part]: { destination: RESTORE.source, encryption: ENCRYPTION },
+    });
+    const { server } = world;
+
+    expect(await errorOf(ensure(world))).toMatchObject({
+      code: "INVALID",
+      message: expect.stringContaining(
+        "Secret age of encryption.secretName does not exist",
+      ) as string,
+    });
+    expect([jobsIn(world), server.get("persistentvolumeclaims", "data-demo-0")]).toEqual([
+      [],
+      null,
+    ]);
+
+    createKeySecret(server, "old-key");
+    await errorOf(ensure(world));
+    expect(jobOf(world).args).toContain("--encryption-key=/etc/raft/encryption");
+    expect(jobOf(world).args).toContain("--s3-endpoint=https://s3.example.com");
+  },
+);

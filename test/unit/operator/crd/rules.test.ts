@@ -22,7 +22,8 @@ const ROOT = { ...TENANT, access: "Root" };
 const DELETING = { retentionPolicy: { whenDeleted: "Delete" } };
 const S3 = { s3: { bucket: "b" } };
 const VOLUME = { volume: { claimName: "c" } };
-const BACKUP = { clusterName: "a", destination: S3, timeoutSeconds: 60 };
+const ONLY_CLUSTER = { clusterName: "a", timeoutSeconds: 60 };
+const BACKUP = { ...ONLY_CLUSTER, destination: S3 };
 const FOLDER = { source: S3, path: "a/" };
 const SPREAD = {
   topologyKey: "zone",
@@ -38,6 +39,8 @@ const TIME = "2026-01-01T00:00:00Z";
 const PAIRS: readonly (readonly [path: string, accepted: unknown, refused: unknown])[] = [
   ["RaftBackup", { metadata: { name: "a".repeat(56) } }, { metadata: { name: "a".repeat(57) } }],
   ["RaftBackup.spec", BACKUP, { ...BACKUP, destination: VOLUME }],
+  ["RaftBackup.spec", BACKUP, ONLY_CLUSTER],
+  ["RaftBackup.spec", ONLY_CLUSTER, BACKUP],
   [DESTINATION, S3, { ...S3, ...VOLUME }],
   [
     `${DESTINATION}.s3`,

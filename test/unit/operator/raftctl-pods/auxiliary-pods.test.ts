@@ -23,7 +23,7 @@ const metadata = { name: "m", namespace: "team-a", uid: "u", resourceVersion: "1
 function backup(cluster: RaftCluster): unknown {
   const spec = { clusterName: "demo", destination, timeoutSeconds: 60 };
   const resource = { apiVersion: "v", kind: "RaftBackup", metadata, spec };
-  return buildBackupJob(resource, cluster, { image, clusterID: "id" });
+  return buildBackupJob(resource, cluster, { settings: { destination }, image, clusterID: "id" });
 }
 
 function restore(cluster: RaftCluster, path = "f/1.snapshot"): unknown {

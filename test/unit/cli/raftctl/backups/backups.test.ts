@@ -182,6 +182,22 @@ it("finds the folder of a deleted cluster by its RaftBackups", async () => {
   ]);
 });
 
+it("restores a backup with what it has used, whatever has become of its cluster", async () => {
+  const moved = { ...NIGHTLY, destination: { s3: { bucket: "moved" } } };
+  const server = await startWith({ backup: moved }, { clusterID: "old" });
+  const spec = { clusterName: "demo", timeoutSeconds: 60 };
+  const used = { destination: NIGHTLY.destination, encryption: ENCRYPTION };
+  const status = { phase: "Complete", location: `s3://b/${OLD}1.snapshot`, ...used };
+  server.create("raftbackups", { metadata: { name: "waiting" }, spec });
+  server.create("raftbackups", { metadata: { name: "manual" }, spec });
+  server.change("raftbackups", "manual", { status }, "status");
+  expect((await shown()).restore).toEqual({ backupName: "manual", encryption: ENCRYPTION });
+
+  server.remove("raftclusters", "demo");
+
+  expect((await shown()).restore).toEqual(RESTORE_OLD);
+});
+
 it("lists a folder once, with the latest time that is known, beside the current one", async () => {
   const [from, until] = ["2026-03-11T02:00:01Z", "2026-03-11T14:31:59Z"];
   const server = await startWith(ENCRYPTED, {

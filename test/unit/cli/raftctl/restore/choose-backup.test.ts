@@ -60,6 +60,32 @@ it("reads a path with the settings of its folder", () => {
   });
 });
 
+it("reads a RaftBackup with the settings that it has used, and not with the cluster's", () => {
+  const cluster = {
+    ...CLUSTER,
+    spec: makeSpec({ backup: { ...backup, encryption: { secretName: "new" } } }),
+  };
+  const { encryption: _key, ...plain } = NIGHTLY.spec;
+  const used = { destination, encryption: { secretName: "k" } };
+  const manual = {
+    spec: { clusterName: "demo", timeoutSeconds: 60 },
+    status: { ...NIGHTLY.status, ...used },
+  };
+  const wish = {
+    from: "nightly",
+    timeline: undefined,
+    skipHashCheck: false,
+    target: { kind: "newest" },
+  } as const;
+  const file = { source: destination, path: `${OLD}1.snapshot` };
+
+  expect(chooseBackup(cluster, [{ ...NIGHTLY, spec: plain }], wish)).toEqual(file);
+  expect(chooseBackup(cluster, [{ ...NIGHTLY, ...manual }], wish)).toEqual({
+    ...file,
+    encryption: used.encryption,
+  });
+});
+
 it("says what is wrong with a backup that cannot be used", () => {
   expect(() => choose({ from: "other" })).toThrow("the RaftBackup other does not exist");
   expect(() => choose({ from: "s3://unknown/x/" })).toThrow("how to reach s3://unknown/x/");
