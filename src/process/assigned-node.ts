@@ -57,6 +57,8 @@ export interface AssignedNodeDependencies extends MachineDependencies {
   readonly crashPoint: (name: string) => void;
   /** Called when the cluster membership that this node has applied may have changed. */
   readonly peersChanged: () => void;
+  /** Is awaited before anything is read from an accepted stream of another member. */
+  readonly admitted: (stream: { readonly isEncrypted: boolean }) => Promise<void>;
 }
 
 /**
@@ -154,7 +156,7 @@ function createTransport(
 ): GrpcTransport {
   const { storage, clock, logger, transportMetrics, introduction } = dependencies;
   const { authorization, accepts, security, peersChanged, rulesVersions } = dependencies;
-  const { isAbandoned, abandoned } = dependencies;
+  const { isAbandoned, abandoned, admitted } = dependencies;
   const { nodeId, clusterId } = options.identity;
   const { storeId } = storage.identity();
   const known = storage.memberBook().members.find((member) => member.nodeId === nodeId);
@@ -189,6 +191,7 @@ function createTransport(
       peersChanged,
       isAbandoned,
       abandoned,
+      admitted,
       clock,
       random: Math.random,
       logger,

@@ -296,6 +296,9 @@ export class NodeProcess implements ProcessControl {
 
   async #apply(settings: MemberSettings): Promise<void> {
     const { abandoned } = this.#dependencies;
+    if (settings.scaleCommand !== null) {
+      this.tls.leaveToOperator();
+    }
     await applySettings(settings, {
       claimBytes: (bytes) => this.#storage.claimVolume?.(bytes),
       peerPlaces: (places) => this.#assigned?.transport.setPeerPlaces(places),
@@ -578,6 +581,9 @@ export class NodeProcess implements ProcessControl {
       const initial = this.#restored.begin(step);
       crashPoint(`before-${step.name}`);
       try {
+        if (step.name === "bootstrap") {
+          await this.tls.decide("Prefer");
+        }
         await this.#storage.assign({ clusterId, nodeId, initial });
         crashPoint(`after-${step.name}-durable`);
         await this.#startNode({ clusterId, nodeId });
@@ -619,6 +625,7 @@ export class NodeProcess implements ProcessControl {
         authorization: () => adminToken.authorization(),
         accepts: (authorization) => adminToken.accepts(authorization),
         security: () => this.tls.outgoing(),
+        admitted: ({ isEncrypted }) => this.tls.decide(isEncrypted ? "Prefer" : "Off"),
         crashPoint,
         peersChanged: () => void this.#followMembership(),
         repairs: this.#integrity.repairs,

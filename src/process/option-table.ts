@@ -92,7 +92,7 @@ export function declareOptions(option: DeclareOption) {
       name: "peer-tls",
       placeholder: PEER_MODES.join("|"),
       default: "",
-      help: "without the operator: Prefer encrypts this member's connections to the others, and Require also refuses plaintext on its peer and admin ports; default: the mode that was last set, else Off, but a new embedded member with tls-dir uses Prefer unless its peers send plaintext",
+      help: "without the operator: Prefer encrypts this member's connections to the others, and Require also refuses plaintext on its peer and admin ports; default: the mode on the volume. A new member with --tls-dir uses Prefer unless its peers send plaintext",
       parse: optional(oneOf(...PEER_MODES)),
     }),
     listen: {

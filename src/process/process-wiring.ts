@@ -115,7 +115,10 @@ export function createTls(
   parts: NodeProcessDependencies & Pick<ProcessParts, "assigned">,
 ): NodeTls {
   const { storage, knownPeers, assigned } = parts;
-  const asksPeers = knownPeers !== undefined && storage.identity().kind === "unassigned";
+  // A volume that has joined a cluster has no voters until its leader has reached it.
+  const isNew =
+    storage.identity().kind === "unassigned" ||
+    storage.initialState().confState.voters.length === 0;
   // Each member may have a certificate for its own name alone, and a new member must reach its
   // peers before it has their names in its member list.
   const others = () => [...(knownPeers ?? []), ...(assigned()?.transport.peerAddresses ?? [])];
@@ -124,7 +127,7 @@ export function createTls(
       certificateDir: options.tlsDir,
       dataDir: options.dataDir,
       peerMode: options.peerTls,
-      asksPeers,
+      isNew,
     },
     { ...parts, memberHosts: () => memberHosts(options, storage, others()) },
   );

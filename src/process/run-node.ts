@@ -187,9 +187,9 @@ function warnOfPlaintext(
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
 ): void {
   const timer = clock.every(OPERATOR_WAIT_MS, () => {
-    if (!node.tls.isPlaintextByDefault) {
+    if (!node.tls.isPlaintextByDefault && !node.tls.isUndecided) {
       timer[Symbol.dispose]();
-    } else if (node.runsWithoutOperator) {
+    } else if (node.tls.isPlaintextByDefault && node.runsWithoutOperator) {
       timer[Symbol.dispose]();
       logger.warn(PLAINTEXT_WARNING);
     }

@@ -19,8 +19,8 @@ export interface NodeTlsOptions {
   readonly dataDir: string;
   /** The value of `--peer-tls`, which takes precedence over the mode of any policy. */
   readonly peerMode?: PeerMode | null;
-  /** True for a new member that will learn from its peers whether they use TLS. */
-  readonly asksPeers?: boolean;
+  /** True if the volume has neither founded a cluster nor been reached by one that it joins. */
+  readonly isNew?: boolean;
 }
 
 export interface NodeTlsDependencies {
@@ -51,6 +51,10 @@ export interface NodeTlsStatus {
 /**
  * Holds a node's certificate and its TLS policy, which says which connections must use TLS or show
  * a certificate.
+ *
+ * The mode between members comes from `--peer-tls`, else from the operator, else from the volume. A
+ * new member with a certificate folder that has none of these is undecided: it will use TLS, unless
+ * it finds that the members of its cluster send plaintext.
  */
 export class NodeTls {
   readonly expiringClients: ExpiringClients;
@@ -62,7 +66,7 @@ export class NodeTls {
   #policy: TlsPolicy;
   /** The policy on disk, which differs from the one in effect until a new peer mode is stored. */
   #stored: TlsPolicy;
-  #isUndecided: boolean;
+  #isUndecided = false;
   /**
    * A chain of promises that writes changes of the node's TLS settings to disk one after another.
    */
@@ -82,19 +86,16 @@ export class NodeTls {
     this.#fixedPeerMode = options.peerMode ?? null;
     this.#stored = readStoredPolicy(dataDir);
     this.#policy = this.#withFixedMode(this.#stored);
-    this.#isUndecided = options.asksPeers === true && this.isPlaintextByDefault;
-    if (this.#isUndecided) {
-      this.#policy = { ...this.#policy, peers: "Prefer" };
-    }
+    this.#isUndecided = options.isNew === true && this.isPlaintextByDefault;
   }
 
   get peerMode(): PeerMode {
-    return this.#policy.peers;
+    return this.#isUndecided ? "Prefer" : this.#policy.peers;
   }
 
   /** True if the node has a certificate folder, but sends plaintext although no option says so. */
   get isPlaintextByDefault(): boolean {
-    return this.#folder !== null && this.#fixedPeerMode === null && this.#policy.peers === "Off";
+    return this.#folder !== null && this.#fixedPeerMode === null && this.peerMode === "Off";
   }
 
   /** True while a new member waits for `decide`. It uses TLS until then. */
@@ -102,9 +103,21 @@ export class NodeTls {
     return this.#isUndecided;
   }
 
-  /** Rejects if the mode cannot be stored, because the next start would then use plaintext. */
+  /**
+   * Gives an undecided member the mode of its cluster, and does nothing for any other member.
+   * Rejects if the mode cannot be stored, because the next start would then use plaintext.
+   */
   async decide(peers: PeerMode): Promise<void> {
-    await this.#change({ ...this.#policy, peers });
+    if (this.#isUndecided) {
+      await this.#change(() => (this.#isUndecided ? { ...this.#policy, peers } : this.#policy));
+    }
+  }
+
+  /**
+   * Leaves the mode to an operator, even if that has sent no policy yet. An operator passes the
+   * certificate folder before its files are usable, and switches to TLS once all members can.
+   */
+  leaveToOperator(): void {
     this.#isUndecided = false;
   }
 
@@ -134,7 +147,7 @@ export class NodeTls {
    */
   setPolicy(policy: TlsPolicy): void {
     const { logger } = this.#dependencies;
-    this.#change(this.#withFixedMode(policy)).catch((error: unknown) => {
+    this.#change(() => this.#withFixedMode(policy)).catch((error: unknown) => {
       logger.warn("the rules for connections cannot be stored", { error: errorText(error) });
     });
   }
@@ -143,12 +156,15 @@ export class NodeTls {
     return { ...policy, peers: this.#fixedPeerMode ?? policy.peers };
   }
 
-  #change(policy: TlsPolicy): Promise<void> {
+  /** Calls `next` for the new policy once all earlier changes are complete. */
+  #change(next: () => TlsPolicy): Promise<void> {
     const changed = this.#storing.then(async () => {
+      const policy = next();
       if (!isDeepStrictEqual(policy, this.#stored)) {
         await storePolicy(this.#dataDir, policy);
         this.#stored = policy;
       }
+      this.#isUndecided = false;
       if (!isDeepStrictEqual(policy, this.#policy)) {
         this.#policy = policy;
         this.#dependencies.logger.info("the rules for connections changed", { ...policy });
@@ -163,7 +179,7 @@ export class NodeTls {
 
   /** Returns how this node must secure its connections to other members. */
   outgoing(): OutgoingSecurity {
-    if (this.#policy.peers === "Off") {
+    if (this.peerMode === "Off") {
       return { kind: "plaintext" };
     }
     const credentials = this.#credentials;

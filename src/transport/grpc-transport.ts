@@ -101,6 +101,11 @@ export interface GrpcTransportDependencies {
    * node's cluster.
    */
   readonly abandoned?: () => void;
+  /**
+   * Called for each incoming stream whose handshake proves that it is from a member of this cluster.
+   * The stream is read only when the promise has resolved, and ends if it rejects.
+   */
+  readonly admitted?: (stream: { readonly isEncrypted: boolean }) => Promise<void>;
   readonly clock: Clock;
   /** Returns a random number in [0, 1). */
   readonly random: () => number;
@@ -345,6 +350,7 @@ export class GrpcTransport implements Transport {
     const hello = await this.#readHello(source, decodeMessagesHello);
     const stream = this.#admit(this.#messageStreams, { hello, source, context });
     try {
+      await this.#reportAdmitted(context);
       // A peer has opened a stream to this node, and it also listens on the IP address that it
       // called from. Remember that address, so that this node can connect back even if it has just
       // restarted and DNS is down.
@@ -394,6 +400,7 @@ export class GrpcTransport implements Transport {
     const receiver = this.#running();
     const stream = this.#admit(this.#snapshotStreams, { hello, source, context });
     try {
+      await this.#reportAdmitted(context);
       yield* this.#snapshotReceiver.receive(hello, {
         requests: source,
         receiver,
@@ -557,6 +564,11 @@ export class GrpcTransport implements Transport {
       throw error;
     }
     return stream;
+  }
+
+  async #reportAdmitted({ identity = null }: PeerCallContext): Promise<void> {
+    // A member that uses TLS always shows its certificate.
+    await this.#dependencies.admitted?.({ isEncrypted: identity !== null });
   }
 
   #isFromAbandoned({ clusterId }: Hello): boolean {

@@ -1,3 +1,4 @@
+import type { Identity } from "../tls/policy.ts";
 import type { Clock } from "../utils/clock.ts";
 import { toError } from "../utils/thrown.ts";
 
@@ -10,6 +11,8 @@ export interface PeerCallContext {
   readonly signal: AbortSignal;
   /** The IP address and port of the caller's end of the connection. */
   readonly peer?: string;
+  /** The identity in the caller's TLS certificate, or null if it has shown none. */
+  readonly identity?: Identity | null;
   /** Sets a trailer that is sent with the status. */
   setTrailer(name: string, value: string): void;
   /** Offers requests to `take` while the handler waits for one; see `RpcContext`. */

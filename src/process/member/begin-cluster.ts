@@ -63,7 +63,7 @@ export async function beginCluster(
     );
     signal.throwIfAborted();
     const plan = planFounding(self, answers);
-    if (tls.isUndecided && plan.kind !== "wait" && plan.kind !== "refuse") {
+    if (plan.kind !== "wait" && plan.kind !== "refuse") {
       await tls.decide(needsPlaintext([...answers.values()]) ? "Off" : "Prefer");
     }
     switch (plan.kind) {
