@@ -30,7 +30,7 @@ import {
 } from "../api/identity-request.ts";
 import { removeAccessFile } from "./identity/carried-access.ts";
 import { CLIENTS_BARRED, ClientBar } from "./identity/client-bar.ts";
-import { whyCopied } from "./identity/copied-volume.ts";
+import { askStoreId, whyCopied } from "./identity/copied-volume.ts";
 import { handOverLeadership } from "./hand-over.ts";
 import { checkSameOrigin, type IdentityStep, lastTermOf } from "./identity/identity-checks.ts";
 import { RestoredStart } from "./identity/restored-start.ts";
@@ -633,14 +633,22 @@ export class NodeProcess implements ProcessControl {
         failed: (error) => this.#readFailed(error),
       },
     );
+    const copied = await whyCopied(
+      {
+        nodeId,
+        advertised: this.#options.advertisePeerAddress,
+        book: this.#storage.memberBook(),
+        movesAllowed: this.#options.volumeMayMove,
+      },
+      (address) =>
+        askStoreId(address, {
+          authorization: adminToken.authorization(),
+          security: this.tls.outgoing(),
+          logger,
+        }),
+    );
     this.#assigned = assigned;
     this.#integrity.start(assigned);
-    const copied = whyCopied({
-      nodeId,
-      advertised: this.#options.advertisePeerAddress,
-      book: this.#storage.memberBook(),
-      movesAllowed: this.#options.volumeMayMove,
-    });
     if (this.#dependencies.abandoned.has(clusterId)) {
       this.#withdraw(ABANDONED, { isAbandoned: true });
     } else if (this.#integrity.outvotedAt !== null) {

@@ -149,8 +149,8 @@ export function declareOptions(option: DeclareOption) {
     volumeMayMove: option({
       name: "moved-volume",
       placeholder: "start|refuse",
-      default: "start",
-      help: "what to do if this member's peer address differs from the one on its volume, which may then be a copy. The volume of a cluster with one member is always accepted. Any other volume is always refused in a pod of a different RaftCluster",
+      default: "refuse",
+      help: "what to do if this member's peer address differs from the one on its volume, which may then be a copy. The volume of a cluster with one member is always accepted. Any other is always refused while the original runs. A volume from a pod is accepted in the pods of the same RaftCluster, and refused in those of others",
       parse: (given) => oneOf("start", "refuse")(given) === "start",
     }),
     stateMachine: declareStateMachine(option),

@@ -236,7 +236,7 @@ export class LocalPods {
     const { stateMachine } = start;
     // Until the RaftCluster's status has a cluster id, a node is told to refuse a volume that the
     // other members know under another peer address, because such a volume is a copy from
-    // elsewhere.
+    // elsewhere. Afterwards, the operator records the new address of a volume that has moved.
     const isKnown = resource?.status?.clusterID !== undefined;
     const ports = await this.#findPorts(record.ordinal, start);
     const location = {
@@ -254,7 +254,7 @@ export class LocalPods {
         ? [`--tls-dir=${this.#options.certificateFolder}`]
         : []),
       ...(stateMachine === undefined ? [] : [`--state-machine=${stateMachine}`]),
-      ...(isKnown ? [] : ["--moved-volume=refuse"]),
+      `--moved-volume=${isKnown ? "start" : "refuse"}`,
     ];
   }
 

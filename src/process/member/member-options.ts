@@ -77,9 +77,6 @@ export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions
       "listen-admin": "127.0.0.1:0",
       "admin-token-file": "none",
       "memory-limit-mb": MEMORY_LIMIT_MIB_DEFAULT,
-      // Refuse to start on a data folder that was created under another peer address. An embedded
-      // member's address never changes, so such a folder must be a copy of another member's.
-      "moved-volume": "refuse",
       ...nodeOptions,
       "data-dir": folder,
       "advertise-peer-address": address,

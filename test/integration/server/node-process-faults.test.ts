@@ -22,6 +22,8 @@ import { PATIENT_NODE } from "../../support/patience.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 import { pageText } from "../../support/fetch-page.ts";
 
+const UNUSED_ADDRESS = "127.0.0.1:1";
+
 function optionsOf(args: readonly string[]): NodeProcessOptions {
   const parsed = parseNodeOptions({ args, environment: {} });
   if (parsed.kind !== "run") {
@@ -34,8 +36,8 @@ function optionsOf(args: readonly string[]): NodeProcessOptions {
 async function assignWithoutQuorum(storage: Storage): Promise<void> {
   const { storeId } = storage.identity();
   const initial = initialClusterState(
-    { nodeId: 1, address: "127.0.0.1:1", storeId },
-    { nodeId: 2, address: "127.0.0.1:1", storeId: "absent" },
+    { nodeId: 1, address: UNUSED_ADDRESS, storeId },
+    { nodeId: 2, address: UNUSED_ADDRESS, storeId: "absent" },
   );
   await storage.assign({ clusterId: "test", nodeId: 1, initial });
 }
@@ -284,7 +286,7 @@ describe("stopping", () => {
     });
     await assignWithoutQuorum(storage);
     await storage.close();
-    const node = await startNode({ folder, args });
+    const node = await startNode({ folder, args, peerAddress: UNUSED_ADDRESS });
     const client = new TestClient(node.addresses.client);
     onTestFinished(() => client.close());
     const read = client.get("a").then(

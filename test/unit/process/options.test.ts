@@ -114,7 +114,7 @@ describe("node options", () => {
         requestTimeoutMs: 7000,
         memoryLimitBytes: null,
         advertisePeerAddress: null,
-        volumeMayMove: true,
+        volumeMayMove: false,
         history: { maxAgeSeconds: 0, maxRevisions: 0 },
         watchProgressMs: 10_000,
         slowRequestMs: 500,

@@ -1,42 +1,62 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { whyCopied } from "../../../../src/process/identity/copied-volume.ts";
 
 function ask(
   from: string,
   to: string | null,
-  options: { movesAllowed?: boolean; count?: number } = {},
+  options: {
+    movesAllowed?: boolean;
+    count?: number;
+    storeIdAt?: Parameters<typeof whyCopied>[1];
+  } = {},
 ) {
-  const { movesAllowed = true, count = 3 } = options;
+  const { movesAllowed = false, count = 3, storeIdAt = async () => null } = options;
   const members = Array.from({ length: count }, (_, at) => ({
     nodeId: at + 1,
     address: at === 0 ? from : `other-${at}:2380`,
     storeId: `store-${at}`,
   }));
-  return whyCopied({ nodeId: 1, advertised: to, book: { members }, movesAllowed });
+  return whyCopied({ nodeId: 1, advertised: to, book: { members }, movesAllowed }, storeIdAt);
 }
 
 const POD = "live-0.live-peers.default.svc:2380";
+const [HOST, OTHER_HOST] = ["10.0.0.1:2380", "10.0.0.2:2380"];
 
 describe("a volume that its members know under another address", () => {
   it.each([
-    ["another name", POD, "copy-0.copy-peers.default.svc:2380"],
-    ["another namespace", POD, "live-0.live-peers.staging.svc:2380"],
-  ])("is a copy where the pod's host has %s", (_what, from, to) => {
-    expect(ask(from, to)).toContain(`at ${from}, and is started as ${to}`);
+    ["another name", "copy-0.copy-peers.default.svc:2380"],
+    ["another namespace", "live-0.live-peers.staging.svc:2380"],
+  ])("is a copy in a pod with %s, whatever the option says", async (_what, to) => {
+    const refusal = await ask(POD, to, { movesAllowed: true });
+
+    expect(refusal).toContain(`at ${POD}, and is started as ${to}`);
+    expect(refusal).not.toContain("moved-volume");
+  });
+
+  it("is refused elsewhere, with the way to move a member", async () => {
+    expect(await ask(HOST, OTHER_HOST)).toMatch(/is not started.*moved-volume=start/);
   });
 
   it.each([
-    ["the address is the same", POD, POD],
-    ["nobody says an address", POD, null],
-    ["a person gave it another host", "10.0.0.1:2380", "10.0.0.2:2380"],
-    ["only the ordinal differs", POD, "live-1.live-peers.default.svc:2380"],
-  ])("is started where %s", (_what, from, to) => {
-    expect(ask(from, to)).toBeNull();
-  });
+    ["no address is advertised", HOST, null, false],
+    ["the option allows the move", HOST, OTHER_HOST, true],
+    ["only the pod's ordinal differs", POD, "live-1.live-peers.default.svc:2380", false],
+  ])("is started if %s, unless the original runs", async (_what, from, to, movesAllowed) => {
+    const beside = (storeId: string | null) =>
+      ask(from, to, { movesAllowed, storeIdAt: async (at) => (at === from ? storeId : null) });
 
-  it("is a copy wherever its starter keeps the address of each volume, but for the only member, which dials nobody", () => {
-    const [from, to] = ["127.0.0.1:20001", "127.0.0.1:20002"];
-    expect(ask(from, to, { movesAllowed: false })).toContain("is not started");
-    expect(ask(from, to, { movesAllowed: false, count: 1 })).toBeNull();
+    expect(await beside(null)).toBeNull();
+    expect(await beside("store-1")).toBeNull();
+    expect(await beside("store-0")).toContain("which is running there");
   });
+});
+
+it.each([
+  ["under its own address", HOST, 3],
+  ["of the only member under any address", OTHER_HOST, 1],
+])("starts a volume %s without asking anybody", async (_what, to, count) => {
+  const storeIdAt = vi.fn(async () => "store-0");
+
+  expect(await ask(HOST, to, { count, storeIdAt })).toBeNull();
+  expect(storeIdAt).not.toHaveBeenCalled();
 });
