@@ -202,7 +202,7 @@ spec:
                       format: int32
                       minimum: 1
                 secret:
-                  description: The Secret with the credentials, in this namespace. It has `endpoint`, `ca.crt`, and either `tls.crt` and `tls.key` or `username` and `password`. If it is deleted, it is written again within a minute. Earlier certificates then stay valid. A generated password is replaced, and the earlier one works for one more day.
+                  description: The Secret with the credentials, in this namespace. It has `endpoint`, `ca.crt`, and either `tls.crt` and `tls.key` or `username` and `password`. If it is deleted, it is written again within a minute. Earlier certificates then stay valid. A generated password is revoked and replaced.
                   type: object
                   properties:
                     name:

@@ -183,8 +183,12 @@ export const EVENTS: {
       UserCreated: "nothing",
       SecretWritten: "nothing",
       SecretRestored: [
-        "The user's Secret was deleted, and the operator has written it again. The earlier credentials are still valid.",
-        "If you meant to revoke them, change `spec.authentication.generation`.",
+        "The user's Secret was deleted, and the operator has written it again. An earlier certificate or chosen password is still valid.",
+        "If you meant to revoke it, change `spec.authentication.generation`.",
+      ],
+      PasswordLost: [
+        "The Secret with a generated password was deleted or emptied. The operator revokes that password, and writes a new one.",
+        "Restart the clients that read the password only when they start.",
       ],
       InvisibleCharacters: [
         "The password in the Secret of `spec.authentication.passwordSecretName` has a byte order mark, or white space at one end. These characters are part of the password, so a client that leaves them out is refused.",

@@ -39,7 +39,7 @@ export interface RaftUserSpec {
     /** Maximum number of calls per second on each member. Every 4 KiB of data count as one more call. Further calls are delayed, and refused if they would wait too long. */
     readonly callsPerSecond?: number;
   };
-  /** The Secret with the credentials, in this namespace. It has `endpoint`, `ca.crt`, and either `tls.crt` and `tls.key` or `username` and `password`. If it is deleted, it is written again within a minute. Earlier certificates then stay valid. A generated password is replaced, and the earlier one works for one more day. */
+  /** The Secret with the credentials, in this namespace. It has `endpoint`, `ca.crt`, and either `tls.crt` and `tls.key` or `username` and `password`. If it is deleted, it is written again within a minute. Earlier certificates then stay valid. A generated password is revoked and replaced. */
   readonly secret?: {
     /** The name of the Secret. If unset, it is the name of this resource. */
     readonly name?: string;

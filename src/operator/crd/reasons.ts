@@ -303,6 +303,7 @@ export interface EventReasons {
     | "CredentialsRevoked"
     | "SecretWritten"
     | "SecretRestored"
+    | "PasswordLost"
     | "InvisibleCharacters"
     | "UserDeleted";
   local: "Started" | "Adopted" | "Exited" | "PortTaken" | "PortFree" | "VolumeSetAside";

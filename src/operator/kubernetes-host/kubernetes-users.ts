@@ -136,9 +136,10 @@ export class KubernetesUsers implements UserHost {
     const name = secretNameOf(user);
     if (secret === null && user.status?.secretName === name) {
       const { type, passwordSecretName } = user.spec.authentication;
+      // Only a standby gets here with a generated password, which was never in force there.
       const earlier =
         type === "Password" && passwordSecretName === undefined
-          ? "it has a new password, and the earlier one works for one more day"
+          ? "it has a new password, and the earlier one will not work after the promotion"
           : "its earlier credentials stay valid until spec.authentication.generation changes or they expire";
       const message = `the Secret ${name} was deleted, and is written again; ${earlier}`;
       this.recordEvent(user, normalEvent("SecretRestored", message));

@@ -15,6 +15,7 @@ import {
   passwordOf,
   isDerived,
   recordAt,
+  recordOf,
 } from "./credentials.ts";
 import {
   closedVerdict,
@@ -104,6 +105,9 @@ function planOwnStep(facts: UserFacts, context: UserPlanContext): UserStep {
     whyNoPassword(facts) ??
     whyCopyWaits(facts, context.nowMs);
   const reached = reach(facts);
+  if (reached.kind === "reached" && hasLostPassword(reached.facts, context.nowMs)) {
+    return { kind: "revokeLost", credentials: recordOf(facts, context.nowMs, { revokes: true }) };
+  }
   if (obstacle !== null) {
     // A user that a mirror has copied can log in already, so a deletion has to remove it.
     const isAdmitted = obstacle.reason === "NoPassword" && reached.kind === "reached";
@@ -191,10 +195,29 @@ function planAtStandby(facts: ReachedFacts, wanted: WantedSecret): UserStep {
   return { ...step, verdict: held === null ? verdict : withNote(verdict, held.message) };
 }
 
+/**
+ * Whether the Secret with a generated password has been deleted or emptied. People do that because
+ * the password has leaked, so it gets no day of grace. A standby has nothing to revoke, because the
+ * password in force there is its primary's. A new generation is recorded first.
+ */
+function hasLostPassword(facts: ReachedFacts, nowMs: number): boolean {
+  const { user, cluster, leader } = facts;
+  const { type, passwordSecretName, generation } = user.spec.authentication;
+  return (
+    type === "Password" &&
+    passwordSecretName === undefined &&
+    user.status?.secretName === secretNameOf(user) &&
+    user.status.credentials?.generation === generation &&
+    passwordIn(ownSecret(facts)?.texts["password"]) === "" &&
+    whyUnreadable(facts) === null &&
+    whyCopyWaits(facts, nowMs) === null &&
+    !isStandby(cluster.observation, leader.stored)
+  );
+}
+
 /** Without its Secret, a copy of a RaftUser would get new credentials, and revoke the old ones. */
 function whyCopyWaits({ user, secret }: UserFacts, nowMs: number): UserVerdict | null {
-  const isNewCopy = user.status?.credentials === undefined && originalOf(user) !== null;
-  return isNewCopy && secret === null && mayBeIncomplete(user, nowMs)
+  return originalOf(user) !== null && secret === null && mayBeIncomplete(user, nowMs)
     ? {
         reason: "Waiting",
         message: `waiting for the Secret ${secretNameOf(user)}: ${COPY_WAIT_TEXT}`,

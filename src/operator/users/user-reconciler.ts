@@ -41,7 +41,7 @@ const PATIENCE_MS = 300_000;
 const PUT_EVERY_MS = 600_000;
 /**
  * How long the previous password stays valid after a change, so that programs have time to read the
- * new one.
+ * new one. A revocation ends it at once.
  */
 const PASSWORD_OVERLAP_MS = 24 * 3_600_000;
 const STEPS_MAX = 10;
@@ -227,6 +227,12 @@ export class UserReconciler implements Reconciler {
         return await host.setFinalizer(user, true, signal);
       case "record":
         return await host.writeStatus(user, { ...user.status, ...step.fields }, signal);
+      case "revokeLost": {
+        const { secretName, ...status } = user.status ?? {};
+        await host.writeStatus(user, { ...status, credentials: step.credentials }, signal);
+        const message = `the Secret ${secretName} was deleted or has lost its password, so that password is revoked, and the user gets a new one`;
+        return host.recordEvent(user, normalEvent("PasswordLost", message));
+      }
       case "putUser":
         return await this.#putUser(facts, step, signal);
       case "writeSecret":
@@ -325,7 +331,8 @@ export class UserReconciler implements Reconciler {
         host.recordEvent(user, event);
       }
     }
-    if (status.secretName !== undefined && user.metadata.deletionTimestamp === undefined) {
+    // A copy that was restored with its status stays a copy until its Secret has been seen.
+    if (report.fields?.secretName !== undefined) {
       await host.keepRecord?.(user, signal);
     }
     // When a closed cluster is opened, the watch on RaftClusters queues its users at once.

@@ -2,7 +2,7 @@ import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import type { AdminTarget } from "../admin/admin-client.ts";
 import type { ManagedUser, UserRestriction } from "../admin/user-admin.ts";
 import type { UserVerdict } from "./judge-user.ts";
-import type { RaftUserStatus } from "./raft-user.ts";
+import type { CredentialsRecord, RaftUserStatus } from "./raft-user.ts";
 import type { UserSecret } from "./user-host.ts";
 import type { SecretSource } from "./user-secret.ts";
 
@@ -13,6 +13,11 @@ export type UserStep =
    * to the RaftUser's status before any step relies on them.
    */
   | { readonly kind: "record"; readonly fields: RaftUserStatus }
+  /**
+   * Records that the password of a deleted Secret is revoked. The status then names no Secret until
+   * the next one is written, so that one deletion leads to one revocation.
+   */
+  | { readonly kind: "revokeLost"; readonly credentials: CredentialsRecord }
   | { readonly kind: "putUser"; readonly target: AdminTarget; readonly user: ManagedUser }
   | {
       readonly kind: "restrict";

@@ -160,34 +160,87 @@ describe("a RaftUser", () => {
     expect(await world.client(first).put("a")).toBe("OK");
   });
 
-  it.each(BOTH_KINDS)(
-    "still accepts its %s when a Secret is pruned, and loses it to revocation",
-    async (kind, spec) => {
+  it("still accepts its certificate when a Secret is pruned, and loses it to revocation", async () => {
+    const world = await UserWorld.start(node);
+    const path = "default/pruned";
+    await world.create(path);
+    const first = world.secret(path);
+
+    world.remove("secrets", path);
+    world.restartOperator();
+    expect(await world.reconcile(path)).toBe("Ready");
+    const earlier = [world.client(first), world.client(path)];
+    for (const client of earlier) {
+      expect(await client.put("a")).toBe("OK");
+    }
+
+    expect(await world.change(path, { authentication: { generation: 2 } })).toBe("Ready");
+    for (const client of [...earlier, world.client(first)]) {
+      expect(await client.put("a")).not.toBe("OK");
+    }
+    expect(await world.client(path).keys()).toEqual(["a"]);
+    expect(world.events.map(({ reason }) => reason)).toEqual(
+      expect.arrayContaining(["SecretRestored", "CredentialsRevoked"]),
+    );
+  });
+
+  it.each(["deleted", "emptied"])(
+    "loses its generated password and its logins as soon as its Secret is %s",
+    async (how) => {
       const world = await UserWorld.start(node);
-      // The node's clock ends the day for which the earlier password still works.
-      world.nowMs = kind === "password" ? Date.now() : world.nowMs;
-      const path = `default/pruned-${kind}`;
-      await world.create(path, spec);
+      // The node's clock would end a day of grace.
+      world.nowMs = Date.now();
+      const path = `default/${how}-password`;
+      await world.create(path, PASSWORD);
       const first = world.secret(path);
+      const loggedIn = world.client(first);
+      expect(await loggedIn.put("a")).toBe("OK");
 
-      world.remove("secrets", path);
-      world.restartOperator();
+      if (how === "deleted") {
+        world.remove("secrets", path);
+      } else {
+        world.patch("secrets", path, { data: encode({ password: "" }) });
+      }
       expect(await world.reconcile(path)).toBe("Ready");
-      const earlier = [world.client(first), world.client(path)];
-      for (const client of earlier) {
-        expect(await client.put("a")).toBe("OK");
-      }
+      expect(await world.reconcile(path)).toBe("Ready");
 
-      expect(await world.change(path, { authentication: { generation: 2 } })).toBe("Ready");
-      for (const client of [...earlier, world.client(first)]) {
-        expect(await client.put("a")).not.toBe("OK");
-      }
+      expect(await loggedIn.put("a")).not.toBe("OK");
+      expect(await world.client(first).put("a")).not.toBe("OK");
       expect(await world.client(path).keys()).toEqual(["a"]);
-      expect(world.events.map(({ reason }) => reason)).toEqual(
-        expect.arrayContaining(["SecretRestored", "CredentialsRevoked"]),
-      );
+      expect(world.events.filter(({ reason }) => reason === "PasswordLost")).toHaveLength(1);
     },
   );
+
+  it("keeps its generated password if it is restored with its status before its Secret", async () => {
+    const world = await UserWorld.start(node);
+    const path = "default/early-copy";
+    await world.create(path, PASSWORD);
+    const [first, status] = [world.secret(path), world.status(path)];
+    world.remove("secrets", path);
+    const { metadata } = createCopy(world.server, { plural: "raftusers", name: "early-copy" });
+    world.server.change("raftusers", "early-copy", { status }, "status");
+    world.nowMs = Date.parse(metadata.creationTimestamp);
+
+    expect(await world.reconcile(path)).toBe("Waiting");
+    expect(await world.reconcile(path)).toBe("Waiting");
+    expect(await world.client(first).put("a")).toBe("OK");
+  });
+
+  it("revokes nothing when a standby loses the Secret with a generated password", async () => {
+    await using own = await startSharedNode();
+    const world = await UserWorld.start(own);
+    await world.create("default/owner", { access: "Root" });
+    await world.create("default/login", PASSWORD);
+    const { credentials } = world.status("default/login");
+    await closeAsStandby(world.client("default/owner"));
+    world.restartOperator();
+
+    world.remove("secrets", "default/login");
+    expect(await world.reconcile("default/login")).toBe("ClusterClosed");
+
+    expect(world.status("default/login").credentials).toEqual(credentials);
+    expect(world.secret("default/login")["password"]).toMatch(/^\w{48}$/);
+  });
 
   it("repairs a Secret with a damaged key, or with another user's certificate", async () => {
     const world = await UserWorld.start(node);
