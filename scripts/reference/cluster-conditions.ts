@@ -508,6 +508,10 @@ export const CLUSTER_CONDITIONS: {
           "The operator cannot provide the certificates of users, for example because `spec.auth.certificates` is set in a cluster without TLS.",
           "Correct the setting or the Secret that the message names.",
         ],
+        RevocationNotInForce: [
+          "A name was removed from `spec.auth.certificates`, but a member still accepts its certificates. Members of release 0.7.0 cannot refuse them.",
+          "Upgrade the members that the message names, or [rotate `users-ca`](../operating/rotating-credentials.md#the-cas).",
+        ],
         ClusterClosed: ["A change of `spec.auth` waits until the [closed](#closed) cluster opens."],
         Changing: [
           "A change of `spec.auth` is not in force yet.",

@@ -13,6 +13,7 @@ import {
   READER_LAG_SECONDS_MAX,
   READER_LAG_SECONDS_MIN,
 } from "../model/history-holds.ts";
+import { REVOKED_NAMES_RULE, type RevokedName, revokedNamesIn } from "../tls/revoked-names.ts";
 import type { PeerPlace } from "../transport/types.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { checkTlsPolicy } from "./tls-messages.ts";
@@ -48,6 +49,7 @@ export function decodeSettings(request: raft.v1.StatusRequest) {
     checkClusterId(replacedClusterId, "replaced_cluster_id");
   }
   return {
+    revokedNames: request.revokedNames ? checkRevoked(request.revokedNames.names ?? []) : null,
     claimBytes: claimBytes > 0 ? checkClaim(claimBytes) : null,
     peerPlaces: peerPlaces.length > 0 ? checkPlaces(peerPlaces) : null,
     scaleCommand: checkAdvisedCommand("scale_command", request.scaleCommand) || null,
@@ -87,6 +89,14 @@ export async function applySettings(
       await pending;
     }
   }
+}
+
+function checkRevoked(list: unknown): readonly RevokedName[] {
+  const names = revokedNamesIn(list);
+  if (names === null) {
+    throw new RpcError(RPC_CODE.INVALID_ARGUMENT, `revoked_names must be ${REVOKED_NAMES_RULE}`);
+  }
+  return names;
 }
 
 function checkClaim(bytes: number): number {

@@ -28,6 +28,7 @@ export function toTlsStatus({
   policy,
   credentials,
   problem,
+  revokedNames,
 }: NodeTlsStatus): raft.v1.TlsStatus.$Shape {
   return {
     policy: encodePolicy(policy),
@@ -37,5 +38,6 @@ export function toTlsStatus({
     expiresAtSeconds: Math.floor((credentials?.expiresAtMs ?? 0) / 1000),
     problem: problem ?? "",
     trustsIntermediates: true,
+    revokedNames: { names: [...revokedNames] },
   };
 }

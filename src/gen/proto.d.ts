@@ -9096,6 +9096,9 @@ export namespace raft {
             /** StatusRequest formatLimit. */
             formatLimit?: (raft.v1.FormatLimit.$Properties|null);
 
+            /** StatusRequest revokedNames. */
+            revokedNames?: (raft.v1.RevokedNames.$Properties|null);
+
             /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @param message StatusRequest message or plain object to encode
@@ -9156,12 +9159,141 @@ export namespace raft {
                 /** StatusRequest formatLimit */
                 formatLimit?: (raft.v1.FormatLimit.$Properties|null);
 
+                /** StatusRequest revokedNames */
+                revokedNames?: (raft.v1.RevokedNames.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StatusRequest. */
             type $Shape = raft.v1.StatusRequest.$Properties;
+        }
+
+        /**
+         * Properties of a RevokedNames.
+         * @deprecated Use raft.v1.RevokedNames.$Properties instead.
+         */
+        interface IRevokedNames extends raft.v1.RevokedNames.$Properties {
+        }
+
+        /** Represents a RevokedNames. */
+        class RevokedNames {
+
+            /**
+             * Constructs a new RevokedNames.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.RevokedNames.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RevokedNames names. */
+            names: raft.v1.RevokedName.$Properties[];
+
+            /**
+             * Encodes the specified RevokedNames message. Does not implicitly {@link raft.v1.RevokedNames.verify|verify} messages.
+             * @param message RevokedNames message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.RevokedNames.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevokedNames message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.RevokedNames & raft.v1.RevokedNames.$Shape} RevokedNames
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RevokedNames & raft.v1.RevokedNames.$Shape;
+        }
+
+        namespace RevokedNames {
+
+            /** Properties of a RevokedNames. */
+            interface $Properties {
+
+                /** RevokedNames names */
+                names?: (raft.v1.RevokedName.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RevokedNames. */
+            type $Shape = raft.v1.RevokedNames.$Properties;
+        }
+
+        /**
+         * Properties of a RevokedName.
+         * @deprecated Use raft.v1.RevokedName.$Properties instead.
+         */
+        interface IRevokedName extends raft.v1.RevokedName.$Properties {
+        }
+
+        /** Represents a RevokedName. */
+        class RevokedName {
+
+            /**
+             * Constructs a new RevokedName.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.RevokedName.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RevokedName name. */
+            name: string;
+
+            /** RevokedName beforeSeconds. */
+            beforeSeconds: number;
+
+            /** RevokedName untilSeconds. */
+            untilSeconds: number;
+
+            /**
+             * Encodes the specified RevokedName message. Does not implicitly {@link raft.v1.RevokedName.verify|verify} messages.
+             * @param message RevokedName message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.RevokedName.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RevokedName message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.RevokedName & raft.v1.RevokedName.$Shape} RevokedName
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RevokedName & raft.v1.RevokedName.$Shape;
+        }
+
+        namespace RevokedName {
+
+            /** Properties of a RevokedName. */
+            interface $Properties {
+
+                /** RevokedName name */
+                name?: (string|null);
+
+                /** RevokedName beforeSeconds */
+                beforeSeconds?: (number|null);
+
+                /** RevokedName untilSeconds */
+                untilSeconds?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RevokedName. */
+            type $Shape = raft.v1.RevokedName.$Properties;
         }
 
         /**
@@ -9498,6 +9630,9 @@ export namespace raft {
             /** TlsStatus trustsIntermediates. */
             trustsIntermediates: boolean;
 
+            /** TlsStatus revokedNames. */
+            revokedNames?: (raft.v1.RevokedNames.$Properties|null);
+
             /**
              * Encodes the specified TlsStatus message. Does not implicitly {@link raft.v1.TlsStatus.verify|verify} messages.
              * @param message TlsStatus message or plain object to encode
@@ -9542,6 +9677,9 @@ export namespace raft {
 
                 /** TlsStatus trustsIntermediates */
                 trustsIntermediates?: (boolean|null);
+
+                /** TlsStatus revokedNames */
+                revokedNames?: (raft.v1.RevokedNames.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

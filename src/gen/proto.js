@@ -22099,6 +22099,7 @@ export const raft = $root.raft = (() => {
              * @property {string|null} [admittedClusterId] StatusRequest admittedClusterId
              * @property {raft.v1.HoldPolicy.$Properties|null} [holdPolicy] StatusRequest holdPolicy
              * @property {raft.v1.FormatLimit.$Properties|null} [formatLimit] StatusRequest formatLimit
+             * @property {raft.v1.RevokedNames.$Properties|null} [revokedNames] StatusRequest revokedNames
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -22228,6 +22229,14 @@ export const raft = $root.raft = (() => {
             StatusRequest.prototype.formatLimit = null;
 
             /**
+             * StatusRequest revokedNames.
+             * @member {raft.v1.RevokedNames.$Properties|null|undefined} revokedNames
+             * @memberof raft.v1.StatusRequest
+             * @instance
+             */
+            StatusRequest.prototype.revokedNames = null;
+
+            /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusRequest
@@ -22268,6 +22277,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.HoldPolicy.encode(message.holdPolicy, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
                 if (message.formatLimit != null && $Object.hasOwnProperty.call(message, "formatLimit"))
                     $root.raft.v1.FormatLimit.encode(message.formatLimit, writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
+                if (message.revokedNames != null && $Object.hasOwnProperty.call(message, "revokedNames"))
+                    $root.raft.v1.RevokedNames.encode(message.revokedNames, writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22401,6 +22412,12 @@ export const raft = $root.raft = (() => {
                             message.formatLimit = $root.raft.v1.FormatLimit.decode(reader, reader.size(), $undefined, _depth + 1, message.formatLimit);
                             continue;
                         }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            message.revokedNames = $root.raft.v1.RevokedNames.decode(reader, reader.size(), $undefined, _depth + 1, message.revokedNames);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -22419,6 +22436,319 @@ export const raft = $root.raft = (() => {
             };
 
             return StatusRequest;
+        })();
+
+        v1.RevokedNames = (function() {
+
+            /**
+             * Properties of a RevokedNames.
+             * @typedef {Object} raft.v1.RevokedNames.$Properties
+             * @property {Array.<raft.v1.RevokedName.$Properties>|null} [names] RevokedNames names
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RevokedNames.
+             * @memberof raft.v1
+             * @interface IRevokedNames
+             * @augments raft.v1.RevokedNames.$Properties
+             * @deprecated Use raft.v1.RevokedNames.$Properties instead.
+             */
+
+            /**
+             * Shape of a RevokedNames.
+             * @typedef {raft.v1.RevokedNames.$Properties} raft.v1.RevokedNames.$Shape
+             */
+
+            /**
+             * Constructs a new RevokedNames.
+             * @memberof raft.v1
+             * @classdesc Represents a RevokedNames.
+             * @constructor
+             * @param {raft.v1.RevokedNames.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RevokedNames = function (properties) {
+                this.names = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RevokedNames names.
+             * @member {Array.<raft.v1.RevokedName.$Properties>} names
+             * @memberof raft.v1.RevokedNames
+             * @instance
+             */
+            RevokedNames.prototype.names = $util.emptyArray;
+
+            /**
+             * Encodes the specified RevokedNames message. Does not implicitly {@link raft.v1.RevokedNames.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.RevokedNames
+             * @static
+             * @param {raft.v1.RevokedNames.$Properties} message RevokedNames message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RevokedNames.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.names != null && message.names.length)
+                    for (let i = 0; i < message.names.length; ++i)
+                        $root.raft.v1.RevokedName.encode(message.names[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RevokedNames message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.RevokedNames
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.RevokedNames & raft.v1.RevokedNames.$Shape} RevokedNames
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RevokedNames.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.RevokedNames();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.names && message.names.length))
+                                message.names = [];
+                            message.names.push($root.raft.v1.RevokedName.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RevokedNames;
+        })();
+
+        v1.RevokedName = (function() {
+
+            /**
+             * Properties of a RevokedName.
+             * @typedef {Object} raft.v1.RevokedName.$Properties
+             * @property {string|null} [name] RevokedName name
+             * @property {number|null} [beforeSeconds] RevokedName beforeSeconds
+             * @property {number|null} [untilSeconds] RevokedName untilSeconds
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RevokedName.
+             * @memberof raft.v1
+             * @interface IRevokedName
+             * @augments raft.v1.RevokedName.$Properties
+             * @deprecated Use raft.v1.RevokedName.$Properties instead.
+             */
+
+            /**
+             * Shape of a RevokedName.
+             * @typedef {raft.v1.RevokedName.$Properties} raft.v1.RevokedName.$Shape
+             */
+
+            /**
+             * Constructs a new RevokedName.
+             * @memberof raft.v1
+             * @classdesc Represents a RevokedName.
+             * @constructor
+             * @param {raft.v1.RevokedName.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RevokedName = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RevokedName name.
+             * @member {string} name
+             * @memberof raft.v1.RevokedName
+             * @instance
+             */
+            RevokedName.prototype.name = "";
+
+            /**
+             * RevokedName beforeSeconds.
+             * @member {number} beforeSeconds
+             * @memberof raft.v1.RevokedName
+             * @instance
+             */
+            RevokedName.prototype.beforeSeconds = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RevokedName untilSeconds.
+             * @member {number} untilSeconds
+             * @memberof raft.v1.RevokedName
+             * @instance
+             */
+            RevokedName.prototype.untilSeconds = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified RevokedName message. Does not implicitly {@link raft.v1.RevokedName.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.RevokedName
+             * @static
+             * @param {raft.v1.RevokedName.$Properties} message RevokedName message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RevokedName.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.beforeSeconds != null && $Object.hasOwnProperty.call(message, "beforeSeconds") && (typeof message.beforeSeconds === "object" ? message.beforeSeconds.low || message.beforeSeconds.high : message.beforeSeconds !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.beforeSeconds);
+                if (message.untilSeconds != null && $Object.hasOwnProperty.call(message, "untilSeconds") && (typeof message.untilSeconds === "object" ? message.untilSeconds.low || message.untilSeconds.high : message.untilSeconds !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.untilSeconds);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RevokedName message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.RevokedName
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.RevokedName & raft.v1.RevokedName.$Shape} RevokedName
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RevokedName.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.RevokedName();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.beforeSeconds = value;
+                            else
+                                delete message.beforeSeconds;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.untilSeconds = value;
+                            else
+                                delete message.untilSeconds;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RevokedName;
         })();
 
         v1.FormatLimit = (function() {
@@ -23092,6 +23422,7 @@ export const raft = $root.raft = (() => {
              * @property {string|null} [problem] TlsStatus problem
              * @property {Array.<string>|null} [clientAuthorities] TlsStatus clientAuthorities
              * @property {boolean|null} [trustsIntermediates] TlsStatus trustsIntermediates
+             * @property {raft.v1.RevokedNames.$Properties|null} [revokedNames] TlsStatus revokedNames
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -23182,6 +23513,14 @@ export const raft = $root.raft = (() => {
             TlsStatus.prototype.trustsIntermediates = false;
 
             /**
+             * TlsStatus revokedNames.
+             * @member {raft.v1.RevokedNames.$Properties|null|undefined} revokedNames
+             * @memberof raft.v1.TlsStatus
+             * @instance
+             */
+            TlsStatus.prototype.revokedNames = null;
+
+            /**
              * Encodes the specified TlsStatus message. Does not implicitly {@link raft.v1.TlsStatus.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.TlsStatus
@@ -23213,6 +23552,8 @@ export const raft = $root.raft = (() => {
                         writer.uint32(/* id 6, wireType 2 =*/50).string(message.clientAuthorities[i]);
                 if (message.trustsIntermediates != null && $Object.hasOwnProperty.call(message, "trustsIntermediates") && message.trustsIntermediates !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.trustsIntermediates);
+                if (message.revokedNames != null && $Object.hasOwnProperty.call(message, "revokedNames"))
+                    $root.raft.v1.RevokedNames.encode(message.revokedNames, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -23313,6 +23654,12 @@ export const raft = $root.raft = (() => {
                                 message.trustsIntermediates = value;
                             else
                                 delete message.trustsIntermediates;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.revokedNames = $root.raft.v1.RevokedNames.decode(reader, reader.size(), $undefined, _depth + 1, message.revokedNames);
                             continue;
                         }
                     }

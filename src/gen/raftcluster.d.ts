@@ -668,7 +668,7 @@ export interface SpecFields {
       readonly mode?: "Off" | "Allow" | "Require";
       /** Whether clients that use TLS must present a certificate. With None, the default, no connection is refused because of its certificate. Optional refuses invalid certificates, and Require also refuses clients without one. Users can log in with a valid certificate in all three modes. */
       readonly certificates?: "None" | "Optional" | "Require";
-      /** A Secret with the public CAs of this cluster's primary or standby, so that a client needs only one Secret for both. The members accept client certificates from its users-ca.crt, and the Secrets of users get its ca.crt in addition to their own. */
+      /** A Secret with the public CAs of this cluster's primary or standby, so that a client needs only one Secret for both. The members accept client certificates from its users-ca.crt, and the Secrets of users get its ca.crt in addition to their own. The members refuse the certificates that its optional issued-names.json lists as revoked. */
       readonly otherSiteSecretName?: string;
       /** A Secret with ca.crt, the CAs that sign the certificates of clients. */
       readonly authoritySecretName?: string;
@@ -853,7 +853,7 @@ export interface SpecFields {
   readonly auth?: {
     /** Whether clients must authenticate. "Off" turns authentication off; quote it, or YAML reads it as false. Allow checks the permissions of authenticated users and lets anonymous clients do everything that does not reach the data of tenants. Require refuses anonymous clients. A change restarts nothing. While this field is set, `AuthEnable` and `AuthDisable` are refused. */
     readonly mode?: "Off" | "Allow" | "Require";
-    /** Up to 32 names of users that get a certificate, each in the Secret `NAME-user-USER` with tls.crt, tls.key and ca.crt. The operator renews the certificates. If you remove a user from this list, its Secret stays until you delete the Secret or the cluster. */
+    /** Up to 32 names of users that get a certificate, each in the Secret `NAME-user-USER` with tls.crt, tls.key and ca.crt. The operator renews the certificates. If you remove a user from this list, its certificates are revoked, its connections are closed, and its Secret is emptied. */
     readonly certificates?: readonly string[];
     /** Selects the other namespaces in which a RaftUser can be created for this cluster, as a tenant. If unset, no other namespace is selected; `{}` selects all. Existing tenants stay when their namespace is no longer selected. */
     readonly namespaceSelector?: {

@@ -14,6 +14,7 @@ const CLOSED_AT_ONCE_MAX = 100;
  */
 const RELEASED_AT_ONCE_MAX = 1;
 const OLD_TOKEN = "the admin token was rotated: open the stream again with a new token";
+const EXPIRED = "the client's certificate has expired: connect again with a new one";
 const OLD_CA =
   "the CA of the client's certificate was rotated: connect again with a new certificate";
 const OLD_CERTIFICATE = "the client's certificate expires soon: connect again with the current one";
@@ -27,7 +28,7 @@ export interface RetiredTokens {
 
 interface Dependencies {
   readonly clock: Clock;
-  readonly entrance?: Pick<Entrance, "takeDistrusted" | "takeExpiring">;
+  readonly entrance?: Pick<Entrance, "takeDistrusted" | "takeExpiring" | "takeExpired">;
   readonly retiredTokens?: RetiredTokens;
   readonly streams: Iterable<StreamCall>;
   /** Tells a client to reconnect, and closes its connection when its calls have had their time. */
@@ -37,7 +38,7 @@ interface Dependencies {
 }
 
 /**
- * Ends the streams and connections whose credentials a rotation has retired, until the result is
+ * Ends the streams and connections whose credentials are retired or expired, until the result is
  * disposed of. Tokens are only checked when a call begins, and certificates when a connection
  * begins, so whoever holds a leaked credential could otherwise stay for ever. A connection whose
  * certificate comes close to its expiry is ended too, which shows whether its client has a new one.
@@ -48,6 +49,9 @@ export function expelRetired(dependencies: Dependencies): Disposable {
   return clock.every(CHECK_INTERVAL_MS, () => {
     for (const socket of entrance?.takeDistrusted(CLOSED_AT_ONCE_MAX) ?? []) {
       dismiss(socket, OLD_CA);
+    }
+    for (const socket of entrance?.takeExpired(CLOSED_AT_ONCE_MAX) ?? []) {
+      dismiss(socket, EXPIRED);
     }
     for (const socket of entrance?.takeExpiring(RELEASED_AT_ONCE_MAX) ?? []) {
       release(socket, OLD_CERTIFICATE);

@@ -197,7 +197,7 @@ export class NodeProcess implements ProcessControl {
     try {
       // Bootstrap waits in the same queue, so it sees the result of this check.
       this.#identityChanges = this.#restored.check();
-      await this.#apply(this.#settings.stored.current);
+      await this.#apply(this.#settings.remembered);
       await this.tls.storeOption();
       const addresses = await this.#ports.open();
       this.#clientPort = parseHostPort(addresses.client)?.port ?? null;
@@ -303,6 +303,7 @@ export class NodeProcess implements ProcessControl {
       claimBytes: (bytes) => this.#storage.claimVolume?.(bytes),
       peerPlaces: (places) => this.#assigned?.transport.setPeerPlaces(places),
       ...this.#settings.effects,
+      revokedNames: (names) => this.#settings.revocations.add(names, this.tls),
       tlsPolicy: (policy) => this.tls.setPolicy(policy),
       abandonedClusterIds: (clusterIds) => abandoned.set(clusterIds),
       checkSchedule: (schedule) => this.#integrity.setSchedule(schedule),

@@ -5,8 +5,8 @@ import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
 import { errorCode } from "../utils/thrown.ts";
 import { type Credentials, UNKNOWN_AUTHORITIES } from "./certificate-folder.ts";
-import type { ExpiringClients } from "./expiring-clients.ts";
-import { type Authorities, identify } from "./identity.ts";
+import type { ExpiringClients, ShownCertificate } from "./expiring-clients.ts";
+import { type Authorities, identify, invalid } from "./identity.ts";
 import { opensslReason } from "./openssl-reason.ts";
 import { readCertificates } from "./pem.ts";
 import { PlaintextLog } from "./plaintext-log.ts";
@@ -18,6 +18,7 @@ import {
   whyRefused,
 } from "./policy.ts";
 import { RefusalLog } from "./refusal-log.ts";
+import { isRevoked, isUsersCa, type RevokedName } from "./revoked-names.ts";
 import { SignedConnections } from "./signed-connections.ts";
 import { createTrustingServer } from "./trusting-context.ts";
 
@@ -34,6 +35,7 @@ const HANDSHAKE_TIMEOUT_MS = 10_000;
  */
 const CURVES = "X25519:P-256:P-384";
 const PROTOCOLS = ["h2", "http/1.1"];
+const REVOKED = "the certificate has been revoked";
 
 export interface EntranceOptions {
   readonly port: GuardedPort;
@@ -51,12 +53,16 @@ export interface EntranceDependencies {
    */
   readonly credentials: () => Credentials | null;
   readonly policy: () => TlsPolicy;
+  readonly revokedNames: () => readonly RevokedName[];
   /** The names and IP addresses of this cluster's members. */
   readonly memberHosts: () => readonly string[];
   readonly clock: Clock;
   readonly logger: Logger;
   /** Watches the certificates of the port's connections. Only the client port has it. */
-  readonly expiringClients: Pick<ExpiringClients, "add" | "remove" | "takeDue"> | null;
+  readonly expiringClients: Pick<
+    ExpiringClients,
+    "add" | "remove" | "takeDue" | "takeExpired"
+  > | null;
   /** Called for each refused connection. */
   readonly onRefused: () => void;
 }
@@ -85,6 +91,8 @@ export class Entrance {
   readonly #refusals: RefusalLog;
   readonly #plaintext: PlaintextLog;
   readonly #open = new Map<Socket, Security>();
+  /** The certificates of the open connections that a users' CA has signed. */
+  readonly #revocable = new Map<Socket, ShownCertificate>();
   readonly #signed = new SignedConnections();
   /** The credentials with whose CAs all open connections have been compared. */
   #compared: Credentials | null = null;
@@ -133,6 +141,18 @@ export class Entrance {
   }
 
   /**
+   * Closes the open connections whose certificate has been revoked. Their calls get no time to
+   * finish, because nothing else checks them again.
+   */
+  closeRevoked(): void {
+    for (const [socket, shown] of this.#revocable) {
+      if (isRevoked(shown, this.#dependencies.revokedNames())) {
+        this.#refuse(socket, REVOKED);
+      }
+    }
+  }
+
+  /**
    * Returns open connections whose certificate is from a CA that is no longer trusted. The caller
    * must close them, because each is returned only once.
    */
@@ -147,6 +167,11 @@ export class Entrance {
    */
   takeExpiring(countMax: number): readonly Socket[] {
     return this.#dependencies.expiringClients?.takeDue(countMax) ?? [];
+  }
+
+  /** Like `takeExpiring`, for the connections whose certificate has expired. */
+  takeExpired(countMax: number): readonly Socket[] {
+    return this.#dependencies.expiringClients?.takeExpired(countMax) ?? [];
   }
 
   countDistrusted(): number {
@@ -268,15 +293,24 @@ export class Entrance {
     const handshake = this.#shaking.get(peer);
     this.#shaking.delete(peer);
     socket.on("error", () => socket.destroy());
-    const { identity, signers, shown } = identify(socket, {
+    const found = identify(socket, {
       memberHosts: this.#dependencies.memberHosts(),
       ...authorities,
     });
+    // The members' certificate, and one from the owner's CA, may have a revoked name too.
+    const issued = found.signers.some(isUsersCa) ? found.shown : null;
+    const { identity, signers, shown } =
+      issued !== null && isRevoked(issued, this.#dependencies.revokedNames())
+        ? invalid(REVOKED)
+        : found;
     if (handshake === undefined) {
       socket.destroy();
     } else if (this.#judge(socket, { kind: "tls", identity })) {
       if (shown !== null) {
         this.#signed.add(socket, signers);
+        if (issued !== null) {
+          this.#revocable.set(socket, issued);
+        }
         this.#dependencies.expiringClients?.add(socket, shown);
       }
       handshake.admitted(socket, identity);
@@ -303,6 +337,7 @@ export class Entrance {
       this.#open.set(socket, security);
       socket.once("close", () => {
         this.#open.delete(socket);
+        this.#revocable.delete(socket);
         this.#dependencies.expiringClients?.remove(socket);
       });
       if (security.kind === "plaintext" && this.#isMoving()) {

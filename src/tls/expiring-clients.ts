@@ -42,8 +42,10 @@ export class ExpiringClients {
   readonly #dependencies: { readonly clock: Clock; readonly logger: Logger };
   /** When the certificate of each open connection expires. */
   readonly #expiries = new Map<Socket, number>();
-  /** The connections whose certificate was not close to expiry when they began. */
-  readonly #early = new Map<Socket, { readonly client: ExpiringClient; readonly dueMs: number }>();
+  /** No certificate in `#expiries` expires before this time. */
+  #nextExpiryMs = Number.POSITIVE_INFINITY;
+  /** When each connection is due whose certificate was not close to expiry when it began. */
+  readonly #early = new Map<Socket, number>();
   /** No connection in `#early` is due before this time. */
   #nextDueMs = Number.POSITIVE_INFINITY;
   readonly #late = new Map<Socket, ExpiringClient>();
@@ -60,6 +62,7 @@ export class ExpiringClients {
   add(socket: Socket, certificate: ShownCertificate): void {
     const { name, notBeforeMs, notAfterMs } = certificate;
     this.#expiries.set(socket, notAfterMs);
+    this.#nextExpiryMs = Math.min(this.#nextExpiryMs, notAfterMs);
     if (notAfterMs - notBeforeMs < WATCHED_LIFE_MIN_MS) {
       return;
     }
@@ -67,7 +70,7 @@ export class ExpiringClients {
     const client = { user: name ?? "", address, expiresAtMs: notAfterMs };
     const dueMs = notAfterMs - thresholdMs(certificate, WARNING);
     if (Date.now() < dueMs) {
-      this.#early.set(socket, { client, dueMs });
+      this.#early.set(socket, dueMs);
       this.#nextDueMs = Math.min(this.#nextDueMs, dueMs);
     } else {
       this.#report(socket, client);
@@ -91,12 +94,8 @@ export class ExpiringClients {
     }
     const taken: Socket[] = [];
     this.#nextDueMs = Number.POSITIVE_INFINITY;
-    for (const [socket, { client, dueMs }] of this.#early) {
-      if (nowMs >= client.expiresAtMs) {
-        // The clock has jumped. Closing the connection now could lock its client out.
-        this.#early.delete(socket);
-        this.#report(socket, client);
-      } else if (nowMs >= dueMs && taken.length < countMax) {
+    for (const [socket, dueMs] of this.#early) {
+      if (nowMs >= dueMs && taken.length < countMax) {
         this.#early.delete(socket);
         taken.push(socket);
       } else {
@@ -104,6 +103,23 @@ export class ExpiringClients {
       }
     }
     return taken;
+  }
+
+  /**
+   * Returns the connections whose certificate has expired. The caller must close them, because each
+   * is returned only once.
+   */
+  takeExpired(countMax: number): readonly Socket[] {
+    const nowMs = Date.now();
+    if (nowMs <= this.#nextExpiryMs) {
+      return [];
+    }
+    const expired = [...this.#expiries].filter(([, atMs]) => atMs < nowMs).slice(0, countMax);
+    for (const [socket] of expired) {
+      this.remove(socket);
+    }
+    this.#nextExpiryMs = this.earliestExpiryMs() ?? Number.POSITIVE_INFINITY;
+    return expired.map(([socket]) => socket);
   }
 
   /** Returns the earliest expiry among the open connections, or null if none has a certificate. */

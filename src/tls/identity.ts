@@ -85,7 +85,7 @@ export function identify(
     : invalid("the certificate is for a name that no member of this cluster has");
 }
 
-function invalid(problem: string): Peer {
+export function invalid(problem: string): Peer {
   return { identity: { kind: "invalid", problem }, signers: [], shown: null };
 }
 

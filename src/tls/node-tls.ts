@@ -6,6 +6,7 @@ import { CertificateFolder, type Credentials } from "./certificate-folder.ts";
 import { Entrance, type EntranceOptions } from "./entrance.ts";
 import { ExpiringClients } from "./expiring-clients.ts";
 import type { PeerMode, TlsPolicy } from "./policy.ts";
+import type { RevokedName } from "./revoked-names.ts";
 import type { OutgoingSecurity } from "./secure-socket.ts";
 import { readStoredPolicy, storePolicy } from "./stored-policy.ts";
 
@@ -46,6 +47,7 @@ export interface NodeTlsStatus {
   readonly problem: string | null;
   /** The number of connections that are being closed because their CA is no longer trusted. */
   readonly distrustedConnections: number;
+  readonly revokedNames: readonly RevokedName[];
 }
 
 /**
@@ -67,6 +69,7 @@ export class NodeTls {
   /** The policy on disk, which differs from the one in effect until a new peer mode is stored. */
   #stored: TlsPolicy;
   #isUndecided = false;
+  #revokedNames: readonly RevokedName[] = [];
   /**
    * A chain of promises that writes changes of the node's TLS settings to disk one after another.
    */
@@ -132,6 +135,7 @@ export class NodeTls {
   status(): NodeTlsStatus {
     return {
       policy: this.#policy,
+      revokedNames: this.#revokedNames,
       credentials: this.#credentials,
       problem: this.#folder?.problem ?? null,
       distrustedConnections: [...this.#entrances].reduce(
@@ -150,6 +154,14 @@ export class NodeTls {
     this.#change(() => this.#withFixedMode(policy)).catch((error: unknown) => {
       logger.warn("the rules for connections cannot be stored", { error: errorText(error) });
     });
+  }
+
+  /** Treats these certificates like expired ones, and closes the connections that use them. */
+  setRevokedNames(names: readonly RevokedName[]): void {
+    this.#revokedNames = names;
+    for (const entrance of this.#entrances) {
+      entrance.closeRevoked();
+    }
   }
 
   #withFixedMode(policy: TlsPolicy): TlsPolicy {
@@ -197,6 +209,7 @@ export class NodeTls {
       ...dependencies,
       credentials: () => this.#credentials,
       policy: () => this.#policy,
+      revokedNames: () => this.#revokedNames,
       expiringClients: options.port === "client" ? this.expiringClients : null,
     });
     this.#entrances.add(entrance);

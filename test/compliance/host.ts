@@ -367,6 +367,24 @@ export function describeHost(name: string, makeSubject: () => Promise<HostSubjec
       expect(await certificates.readOwn(cluster, "demo-users", signal)).toBeNull();
     });
 
+    it("keeps the record of issued names when the users' CA is replaced", async () => {
+      await subject.createResource();
+      const { certificates } = subject.host;
+      const { cluster } = await observe();
+      const replaceCa = async (): Promise<void> => {
+        const authority = await TestCa.create("clients");
+        const files = { ...(await authority.issue()), trusted: authority.certificate };
+        await certificates.writeOwn(cluster, { name: "demo-users", files }, signal);
+      };
+      await replaceCa();
+      expect(await certificates.readIssuedNames(cluster, signal)).toBe("");
+
+      await certificates.writeIssuedNames(cluster, '{"issued":["app"]}', signal);
+      await replaceCa();
+
+      expect(await certificates.readIssuedNames(cluster, signal)).toBe('{"issued":["app"]}');
+    });
+
     it("reads a Secret of the user", async () => {
       await subject.createResource();
       await subject.createSecret("people", { "ca.crt": "their authorities" });

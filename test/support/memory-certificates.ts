@@ -12,6 +12,7 @@ export class MemoryCertificates implements CertificateStore {
   readonly own: Map<string, CertificateFiles> = new Map();
   files: StoredCertificates | null = null;
   authority: KeyPair | null = null;
+  issuedNames = "";
   issued: IssuedCertificate = { kind: "pending", why: "nothing was issued yet" };
 
   read(): Promise<StoredCertificates | null> {
@@ -41,6 +42,15 @@ export class MemoryCertificates implements CertificateStore {
     { name, files }: { readonly name: string; readonly files: CertificateFiles },
   ): Promise<void> {
     this.own.set(name, files);
+    return Promise.resolve();
+  }
+
+  readIssuedNames(): Promise<string> {
+    return Promise.resolve(this.issuedNames);
+  }
+
+  writeIssuedNames(_cluster: unknown, text: string): Promise<void> {
+    this.issuedNames = text;
     return Promise.resolve();
   }
 

@@ -16,6 +16,7 @@ export const WITHOUT_TLS: NodeTlsStatus = {
   credentials: null,
   problem: null,
   distrustedConnections: 0,
+  revokedNames: [],
 };
 
 const CONNECTION = createParty("connection", "the connection of a test");

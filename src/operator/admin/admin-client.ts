@@ -11,6 +11,7 @@ import {
 } from "../../grpc/unary-client.ts";
 import { decodePolicy, UnknownPolicyError } from "../../tls/policy-messages.ts";
 import type { TlsPolicy } from "../../tls/policy.ts";
+import { type RevokedName, revokedNamesIn } from "../../tls/revoked-names.ts";
 import type { AuthMode } from "../crd/api-types.ts";
 import type { ClosedAs } from "../crd/closed-cluster.ts";
 import type { HistoryBounds } from "../crd/compaction.ts";
@@ -184,6 +185,8 @@ export interface NodeTls {
    * certificate of each CA.
    */
   readonly trustsIntermediates: boolean;
+  /** The client certificates that the node refuses. It is absent if its image cannot do that. */
+  readonly revokedNames?: readonly RevokedName[];
   /** Why the node could not load the current certificate files, or null if it uses them. */
   readonly problem: string | null;
 }
@@ -734,9 +737,14 @@ function tlsFrom({ tls }: raft.v1.StatusResponse, address: string): { readonly t
   if (tls?.policy === null || tls?.policy === undefined) {
     return {};
   }
+  const revokedNames = tls.revokedNames ? revokedNamesIn(tls.revokedNames.names) : undefined;
+  if (revokedNames === null) {
+    throw invalid(address, "tls.revoked_names", "an invalid list");
+  }
   try {
     return {
       tls: {
+        ...(revokedNames && { revokedNames }),
         policy: decodePolicy(tls.policy),
         certificate: tls.certificate || null,
         trusted: tls.trusted ?? [],

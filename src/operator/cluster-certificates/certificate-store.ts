@@ -3,6 +3,9 @@ import type { CertificateFiles } from "./inspect.ts";
 import type { KeyPair } from "./issue.ts";
 import type { CertificateNames } from "./names.ts";
 
+/** The key of the record of issued and revoked names, in the Secret with the users' CA. */
+export const ISSUED_NAMES_KEY = "issued-names.json";
+
 /** The cert-manager issuer that `spec.tls.issuerRef` names. */
 export interface IssuerReference {
   readonly name: string;
@@ -54,6 +57,10 @@ export interface CertificateStore {
     secret: { readonly name: string; readonly files: CertificateFiles },
     signal: AbortSignal,
   ): Promise<void>;
+  /** Returns the record of issued and revoked names, or an empty text if there is none. */
+  readIssuedNames(cluster: RaftCluster, signal: AbortSignal): Promise<string>;
+  /** Stores that record beside the users' CA, which must exist. It outlasts a change of that CA. */
+  writeIssuedNames(cluster: RaftCluster, text: string, signal: AbortSignal): Promise<void>;
   /** Returns the certificate that cert-manager has issued, and requests it first if necessary. */
   readIssued(
     cluster: RaftCluster,

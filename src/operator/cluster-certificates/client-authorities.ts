@@ -1,9 +1,15 @@
 import { writeCertificates } from "../../tls/pem.ts";
+import { isUsersCa } from "../../tls/revoked-names.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
-import type { CertificateStore, StoredCertificates } from "./certificate-store.ts";
+import {
+  type CertificateStore,
+  ISSUED_NAMES_KEY,
+  type StoredCertificates,
+} from "./certificate-store.ts";
 import { certificatesIn, withoutThose } from "./inspect.ts";
+import { whyNotIssuedNames } from "./issued-names.ts";
 import { orProblem, type Problem } from "./problem.ts";
-import { isUsersCa, keepUsersCa } from "./user-certificates.ts";
+import { keepUsersCa } from "./user-certificates.ts";
 
 export const OTHER_USERS_KEY = "users-ca.crt";
 const TEXT_LENGTH_MAX = 256 * 1024;
@@ -129,6 +135,10 @@ async function readOtherSite(
   if (withoutThose(users, members).length < users.length) {
     const problem = `${what} has the same CA in ca.crt and ${OTHER_USERS_KEY}, which would let the other site's members log in as a user`;
     return { kind: "problem", problem };
+  }
+  const damage = whyNotIssuedNames(data?.[ISSUED_NAMES_KEY] ?? "");
+  if (damage !== null) {
+    return { kind: "problem", problem: `${what} ${damage}` };
   }
   return { kind: "found", members: writeCertificates(members), users: writeCertificates(users) };
 }

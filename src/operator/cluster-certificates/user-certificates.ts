@@ -1,6 +1,7 @@
 import { findChainProblem } from "../../tls/chain.ts";
 import { credentialsOf } from "../../tls/certificate-folder.ts";
 import { type Certificate, readCertificates, writeCertificates } from "../../tls/pem.ts";
+import { isUsersCa, type RevokedName, USERS_CA_NAME } from "../../tls/revoked-names.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { userSecretName, usersSecretName } from "../crd/names.ts";
@@ -8,10 +9,10 @@ import { rotationForUsers } from "../crd/rotation.ts";
 import type { CertificateStore } from "./certificate-store.ts";
 import type { CertificateFiles } from "./inspect.ts";
 import { createCa, issueLeaf, type KeyPair } from "./issue.ts";
+import { keepIssuedNames, revokedElsewhere } from "./issued-names.ts";
+import { BACKDATED_MS } from "./lifetimes.ts";
 import type { MemberReport } from "./plan-certificates.ts";
 import { isCaRenewalDue, isRenewalDue } from "./validity.ts";
-
-const USERS_CA_NAME = "users of ";
 
 interface Dependencies {
   readonly store: CertificateStore;
@@ -47,11 +48,6 @@ export async function keepUsersCa(
   return found === null && earlier.length > 0 ? { ...files, isReplacement: true } : files;
 }
 
-/** Recognizes a CA that this operator, or that of another site, has created for users. */
-export function isUsersCa({ subject }: Certificate): boolean {
-  return subject.startsWith(`CN=${USERS_CA_NAME}`);
-}
-
 export function createUsersCa({ metadata }: RaftCluster, nowMs: number): Promise<KeyPair> {
   // The common name of the CA for users must differ from that of the members' CA at its beginning,
   // because long names are cut off at the end.
@@ -81,9 +77,11 @@ export interface UserCertificateState {
    * is waiting.
    */
   readonly waitingFor: string | null;
+  /** The certificates that every member must refuse. It is absent if no client CA is trusted. */
+  readonly revoked?: readonly RevokedName[];
 }
 
-/** Gives each user that the spec lists a certificate, and renews it. */
+/** Issues and renews a certificate for each user that the spec lists, and revokes the others. */
 export async function keepUserCertificates(
   cluster: RaftCluster,
   members: {
@@ -92,23 +90,23 @@ export async function keepUserCertificates(
      */
     readonly trusted: string | null;
     readonly reports: readonly MemberReport[];
+    /** The revocations that the members report. */
+    readonly revoked: readonly RevokedName[];
   },
   { store, nowMs }: Dependencies,
   signal: AbortSignal,
 ): Promise<UserCertificateState> {
-  const users = cluster.spec.auth?.certificates ?? [];
-  if (users.length === 0) {
-    return { problem: null, waitingFor: null };
-  }
-  const { trusted, reports } = members;
+  const { trusted, reports, revoked: inForce } = members;
   const ca = await readPair(cluster, usersSecretName(cluster.metadata.name), store, signal);
   const [root] = ca === null ? [] : readCertificates(ca.certificate);
   if (ca === null || root === undefined || trusted === null) {
-    return {
-      problem: null,
-      waitingFor: "the certificates of users are issued once the members have their own",
-    };
+    const isWaiting = (cluster.spec.auth?.certificates ?? []).length > 0;
+    const why = "the certificates of users are issued once the members have their own";
+    const revoked = await revokedElsewhere(cluster, { store, nowMs, inForce }, signal);
+    return { problem: null, waitingFor: isWaiting ? why : null, revoked };
   }
+  const names = await keepIssuedNames(cluster, { store, nowMs, inForce }, signal);
+  const { issued: users, revoked } = names;
   const ignorant = reports.find(
     ({ leaf, clientAuthorities }) => leaf !== null && !clientAuthorities.includes(root.fingerprint),
   );
@@ -116,7 +114,12 @@ export async function keepUserCertificates(
   const keep = async (user: string): Promise<void> => {
     const name = userSecretName(cluster.metadata.name, user);
     const found = await readPair(cluster, name, store, signal);
-    const isValid = found !== null && isValidFor(found, withoutRotatedCas(cluster, ca), nowMs);
+    // A name that has returned needs a certificate that begins after its revocation.
+    const fromMs = (revoked.find((entry) => entry.name === user)?.beforeSeconds ?? 0) * 1000;
+    const isValid =
+      found !== null &&
+      isValidFor(found, withoutRotatedCas(cluster, ca), nowMs) &&
+      readCertificates(found.certificate).every(({ notBeforeMs }) => notBeforeMs >= fromMs);
     if (isValid && found.trusted === trusted) {
       return;
     }
@@ -124,7 +127,8 @@ export async function keepUserCertificates(
       waitingFor = `${ignorant.name} has not yet loaded the CA that signs user certificates`;
       return;
     }
-    const pair = isValid ? found : await issueLeaf(ca, { commonName: user, names: null, nowMs });
+    const leaf = { commonName: user, names: null, nowMs: Math.max(nowMs, fromMs + BACKDATED_MS) };
+    const pair = isValid ? found : await issueLeaf(ca, leaf);
     const { certificate, key } = pair;
     await store.writeOwn(cluster, { name, files: { certificate, key, trusted } }, signal);
   };
@@ -142,7 +146,8 @@ export async function keepUserCertificates(
       }
     }),
   );
-  return { problem: problems.find((problem) => problem !== null) ?? null, waitingFor };
+  const problem = names.problem ?? problems.find((one) => one !== null) ?? null;
+  return { problem, waitingFor, revoked };
 }
 
 /**

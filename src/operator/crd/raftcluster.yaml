@@ -1262,7 +1262,7 @@ spec:
                           type: string
                           enum: [None, Optional, Require]
                         otherSiteSecretName:
-                          description: A Secret with the public CAs of this cluster's primary or standby, so that a client needs only one Secret for both. The members accept client certificates from its users-ca.crt, and the Secrets of users get its ca.crt in addition to their own.
+                          description: A Secret with the public CAs of this cluster's primary or standby, so that a client needs only one Secret for both. The members accept client certificates from its users-ca.crt, and the Secrets of users get its ca.crt in addition to their own. The members refuse the certificates that its optional issued-names.json lists as revoked.
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -1490,7 +1490,7 @@ spec:
                       type: string
                       enum: ["Off", Allow, Require]
                     certificates:
-                      description: Up to 32 names of users that get a certificate, each in the Secret `NAME-user-USER` with tls.crt, tls.key and ca.crt. The operator renews the certificates. If you remove a user from this list, its Secret stays until you delete the Secret or the cluster.
+                      description: Up to 32 names of users that get a certificate, each in the Secret `NAME-user-USER` with tls.crt, tls.key and ca.crt. The operator renews the certificates. If you remove a user from this list, its certificates are revoked, its connections are closed, and its Secret is emptied.
                       type: array
                       maxItems: 32
                       x-kubernetes-list-type: set

@@ -153,6 +153,7 @@ export interface ClusterReasons {
       | "AnonymousClients"
       | "AuthModeRefused"
       | "AuthNotEnforced"
+      | "RevocationNotInForce"
       | "CertificateProblem"
       | "ClusterClosed"
       | "Starting"

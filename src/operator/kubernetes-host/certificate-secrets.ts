@@ -3,11 +3,12 @@ import { pemText } from "../../tls/pem-text.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import type { KeyPair } from "../cluster-certificates/issue.ts";
-import type {
-  CertificateRequest,
-  CertificateStore,
-  IssuedCertificate,
-  StoredCertificates,
+import {
+  type CertificateRequest,
+  type CertificateStore,
+  ISSUED_NAMES_KEY,
+  type IssuedCertificate,
+  type StoredCertificates,
 } from "../cluster-certificates/certificate-store.ts";
 import {
   buildCaSecret,
@@ -19,6 +20,7 @@ import {
   issuedSecretName,
   retainedSecretNames,
   tlsSecretName,
+  usersSecretName,
 } from "../crd/names.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { SECRETS } from "../kube-runtime/kube-kinds.ts";
@@ -76,6 +78,22 @@ export class CertificateSecrets implements CertificateStore {
   ): Promise<void> {
     const manifest = buildCertificateSecret(cluster, name, files);
     await this.#objects.apply(cluster, { kind: SECRETS, manifest, keepsOwners: true }, signal);
+  }
+
+  async readIssuedNames(cluster: RaftCluster, signal: AbortSignal): Promise<string> {
+    const data = await this.#readData(cluster, usersSecretName(cluster.metadata.name), signal);
+    return data?.[ISSUED_NAMES_KEY] ?? "";
+  }
+
+  /** A patch is used, because the next apply of the CA would remove a key that was applied. */
+  async writeIssuedNames(
+    { metadata: { namespace, name } }: RaftCluster,
+    text: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const ref = { kind: SECRETS, namespace, name: usersSecretName(name) };
+    const data = { [ISSUED_NAMES_KEY]: Buffer.from(text).toString("base64") };
+    await this.#client.mergePatch(ref, { data }, signal);
   }
 
   async readIssued(

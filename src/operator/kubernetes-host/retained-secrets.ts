@@ -6,6 +6,7 @@ import {
   TRUSTED_FILE,
 } from "../../tls/certificate-folder.ts";
 import { ACCEPTED_SUFFIX } from "../../utils/accepted-tokens.ts";
+import { ISSUED_NAMES_KEY } from "../cluster-certificates/certificate-store.ts";
 import { KIND, type RaftCluster, type RaftClusterStatus } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { retainedSecretNames, tlsSecretName, TOKEN_KEY, tokenSecretName } from "../crd/names.ts";
@@ -31,6 +32,7 @@ const NO_CERTIFICATE = {
   [KEY_FILE]: "",
   [TRUSTED_FILE]: null,
   [CLIENT_AUTHORITIES_FILE]: null,
+  [ISSUED_NAMES_KEY]: null,
 };
 
 interface Dependencies {

@@ -17,10 +17,11 @@ import { errorCode, errorText } from "../../utils/thrown.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import { intactCa, type KeyPair } from "../cluster-certificates/issue.ts";
-import type {
-  CertificateStore,
-  IssuedCertificate,
-  StoredCertificates,
+import {
+  type CertificateStore,
+  ISSUED_NAMES_KEY,
+  type IssuedCertificate,
+  type StoredCertificates,
 } from "../cluster-certificates/certificate-store.ts";
 import { HostError } from "../crd/host-error.ts";
 import { writingTo } from "./disk-space.ts";
@@ -66,10 +67,13 @@ export async function readNodeCredentials(folder: string): Promise<Credentials |
 export class LocalCertificates implements CertificateStore {
   readonly #folder: string;
   readonly #ca: string;
+  /** The record has its own folder, because that of the users' CA is replaced as a whole. */
+  readonly #issuedNames: string;
 
   constructor(options: { readonly folder: string }) {
     this.#folder = options.folder;
     this.#ca = join(options.folder, "authority");
+    this.#issuedNames = join(options.folder, "issued-names");
   }
 
   /** Whether the nodes of this cluster have ever had a certificate. */
@@ -108,6 +112,14 @@ export class LocalCertificates implements CertificateStore {
     await this.#replace(path, filesOf({ ...files, clientAuthorities: null }));
   }
 
+  async readIssuedNames(): Promise<string> {
+    return (await readFiles(this.#issuedNames, [ISSUED_NAMES_KEY]))[ISSUED_NAMES_KEY] ?? "";
+  }
+
+  async writeIssuedNames(_cluster: RaftCluster, text: string): Promise<void> {
+    await this.#replace(this.#issuedNames, { [ISSUED_NAMES_KEY]: text });
+  }
+
   /**
    * Always reports that cert-manager is unavailable. `raftctl local up` already refuses manifests
    * that need it.
@@ -138,7 +150,7 @@ export class LocalCertificates implements CertificateStore {
       TRUSTED_FILE,
       ...(name === spec.tls?.client?.otherSiteSecretName ? [OTHER_USERS_KEY] : []),
     ];
-    const files = await readFiles(path, needed);
+    const files = await readFiles(path, [...needed, ISSUED_NAMES_KEY]);
     const missing = needed.filter((file) => files[file] === undefined);
     if (missing.length > 0) {
       throw new HostError(

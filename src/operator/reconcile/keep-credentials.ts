@@ -6,6 +6,7 @@ import type { ClusterObservation } from "../facts/ask.ts";
 import type { Host } from "../facts/host.ts";
 import { memberCertificates } from "../facts/member-certificates.ts";
 import { type KeptCertificates, RotationRound } from "../rotation/rotation-round.ts";
+import { reportedRevocations } from "../verdicts/revocations.ts";
 import type { Looks } from "./looks.ts";
 import type { ClusterReconcilerDependencies } from "./options.ts";
 
@@ -62,8 +63,15 @@ async function keepAllCertificates(
       signal,
     );
     looks.update(cluster.metadata, { certificates: files });
-    const known = { trusted: files && trustedAtBothSites(files), reports: members.reports };
-    const users = await keepUserCertificates(cluster, known, dependencies, signal);
+    const known = {
+      trusted: files && trustedAtBothSites(files),
+      reports: members.reports,
+      revoked: reportedRevocations(observation),
+    };
+    const hasUsers = cluster.spec.auth !== undefined || Boolean(files?.clientAuthorities);
+    const users = hasUsers
+      ? await keepUserCertificates(cluster, known, dependencies, signal)
+      : { problem: null, waitingFor: null };
     return { certificateState: { ...state, users }, files };
   } catch (error) {
     signal.throwIfAborted();

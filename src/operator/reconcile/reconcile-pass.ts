@@ -25,7 +25,7 @@ import { withLatestBackup } from "./latest-backup.ts";
 import { withRestore } from "./restore-steps.ts";
 import { nextReconcileMs } from "./next-reconcile.ts";
 import type { ClusterReconcilerDependencies, ClusterReconcilerOptions } from "./options.ts";
-import { changeAuth, hasNodeWithoutItsMode, nextAuthChange } from "./change-auth.ts";
+import { changeAuth, hasUnprotectedNode, nextAuthChange } from "./change-auth.ts";
 import { outcomeOfError, type StepOutcome } from "./step-outcome.ts";
 
 export interface ReconcileResult {
@@ -268,9 +268,9 @@ export class ReconcilePass {
   }
 
   /**
-   * Sends the authentication mode and the users' default limits to the cluster if they differ from
-   * the spec. A refusal is reported, and only holds up a node that would start to serve without its
-   * mode. Returns null after a change, because the reconcile then has to observe the cluster again.
+   * Sends revocations, the authentication mode and the users' default limits to the cluster if it
+   * lacks them. A refusal is reported, and only holds up a node that would start to serve
+   * unprotected. Returns null after a change, because the cluster then has to be observed again.
    */
   async #keepAuthMode(observation: ClusterObservation): Promise<ClusterObservation | null> {
     const step = nextAuthChange(observation);
@@ -285,7 +285,7 @@ export class ReconcilePass {
         return null;
       }
     }
-    if (hasNodeWithoutItsMode(step, observation)) {
+    if (hasUnprotectedNode(observation)) {
       this.#skipped.add("bootstrap").add("join");
     }
     return { ...observation, authRefusal: this.#authRefusal };

@@ -14,6 +14,7 @@ import {
   weakestMode,
   whyOpen,
 } from "./member-auth.ts";
+import { whyNotRevoked } from "./revocations.ts";
 import { runsCustomMachine } from "./spec-supported.ts";
 import { no, yes, type VerdictOf } from "./verdict.ts";
 
@@ -132,21 +133,26 @@ function lastCall(
 
 /**
  * Computes the status condition Authenticated, which is True if every client must authenticate.
- * Returns null if `spec.auth` is unset.
+ * Returns null if `spec.auth` is unset, unless a revocation is not in force.
  */
 export function authenticatedVerdict(
   observation: ClusterObservation,
 ): VerdictOf<"Authenticated"> | null {
   const { cluster, certificateState, authRefusal } = observation;
   const { auth } = cluster.spec;
+  const unrevoked = whyNotRevoked(observation);
+  const revocation = unrevoked === null ? null : no("RevocationNotInForce", unrevoked);
   if (auth === undefined) {
-    return null;
+    return revocation;
   }
   const wanted =
     auth.mode === undefined ? "the removal of spec.auth.mode" : `spec.auth.mode ${auth.mode}`;
   const open = whyOpen(observation);
   if (open !== null) {
     return no("AuthNotEnforced", open);
+  }
+  if (revocation !== null) {
+    return revocation;
   }
   const step = planAuthMode(observation);
   const own = planMemberAuth(observation);

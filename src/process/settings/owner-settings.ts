@@ -1,9 +1,10 @@
-import type { SettingEffects } from "../../api/member-settings.ts";
+import type { MemberSettings, SettingEffects } from "../../api/member-settings.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { HistorySetting } from "../chores/history-setting.ts";
 import { FormatLimit } from "./format-limit.ts";
 import type { NodeProcessOptions } from "../options.ts";
+import { StoredRevocations } from "./stored-revocations.ts";
 import { StoredSettings } from "./stored-settings.ts";
 
 /** What the cluster's owner has chosen. The operator's values replace those of the options. */
@@ -11,6 +12,7 @@ export class OwnerSettings {
   readonly history: HistorySetting;
   readonly formatLimit: FormatLimit;
   readonly stored: StoredSettings;
+  readonly revocations: StoredRevocations;
   scaleCommand: string | null = null;
 
   readonly effects: Pick<
@@ -39,9 +41,15 @@ export class OwnerSettings {
     this.history = new HistorySetting(options.history, { ...dependencies, maxLagSeconds });
     this.formatLimit = new FormatLimit(options, dependencies);
     this.stored = new StoredSettings(options, dependencies);
+    this.revocations = new StoredRevocations(options, dependencies);
+  }
+
+  /** The stored settings, which a member applies before it opens its ports. */
+  get remembered(): MemberSettings {
+    return { ...this.stored.current, revokedNames: this.revocations.names };
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.formatLimit.close(), this.stored.close()]);
+    await Promise.all([this.formatLimit.close(), this.stored.close(), this.revocations.close()]);
   }
 }

@@ -1,4 +1,4 @@
-import { readFile, rm, writeFile } from "node:fs/promises";
+import { copyFile, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { connect } from "../../../src/client/connect.ts";
@@ -53,6 +53,33 @@ it("a new cluster requires credentials, which raftctl has and prints", async () 
 
   const archive = await raftctl.run("archive", `${join(raftctl.root, "archive")}/`);
   expect([archive.code, archive.stderr]).toEqual([78, expect.stringContaining("snapshot save")]);
+});
+
+it("a name that is removed from the spec is refused, also after a restart", async () => {
+  const { raftctl, run, up } = await create(
+    "  tls: {client: {mode: Require}}\n  auth: {mode: Require, certificates: [broker]}\n",
+  );
+  await up();
+  const { stdout } = await eventually(() => run("local", "env", "--user", "broker", "--json"));
+  const files = JSON.parse(stdout) as Record<string, string>;
+  const tls: string[] = [];
+  for (const name of ["cacert", "cert", "key"]) {
+    await copyFile(files[name]!, join(raftctl.root, name));
+    tls.push(`--${name}=${join(raftctl.root, name)}`);
+  }
+  await run("query", "1", ...tls);
+
+  const manifest = await readFile(raftctl.manifest, "utf8");
+  await writeFile(raftctl.manifest, manifest.replace(", certificates: [broker]", ""));
+  await up();
+  expect((await raftctl.run("query", "1", ...tls)).stderr).toContain("has been revoked");
+  await run("local", "stop");
+  // Without the operator's record, only the member's volume knows of the revocation.
+  await rm(join((await raftctl.cluster())!.folder, "issued-names"));
+  await up();
+
+  expect((await raftctl.run("query", "1", ...tls)).stderr).toContain("has been revoked");
+  expect((await run("query", "1")).stdout).toContain('"root"');
 });
 
 it("a cluster whose volume has no mode stays open until the switch is confirmed", async () => {

@@ -41,6 +41,7 @@ async function kindOf(folder: CertificateFolder, ca: TestCa, pair: KeyPair): Pro
       clock: new ManualClock(),
       logger: SILENT_LOGGER,
       expiringClients: null,
+      revokedNames: () => [],
       onRefused: vi.fn(),
     },
   );

@@ -83,12 +83,18 @@ it("paces the reconnections, and forgets closed connections", () => {
   expect(clients.takeDue(2)).toHaveLength(1);
 });
 
-it("keeps a connection whose certificate has expired during a jump of the clock", () => {
-  connect("app");
+it("ends each connection once when its certificate expires, whatever its lifetime", () => {
+  goToDay(80);
+  connect("late");
+  connect("short", { lifeDays: 1 });
+  connect("renewed", { endDay: 150 });
 
-  goToDay(91);
-  expect(clients.takeDue(10)).toHaveLength(0);
-  expect(clients.list()).toMatchObject([{ user: "app" }]);
+  goToDay(90);
+  expect(clients.takeExpired(1)).toHaveLength(0);
+  goToDay(90.01);
+  expect([1, 2, 3].map(() => clients.takeExpired(1).length)).toEqual([1, 1, 0]);
+  goToDay(151);
+  expect(clients.takeExpired(1)).toHaveLength(1);
 });
 
 it("counts a short-lived certificate only for the earliest expiry", () => {

@@ -9,6 +9,7 @@ const TLS = {
     credentials: null,
     problem: null,
     distrustedConnections: 0,
+    revokedNames: [],
   }),
 };
 
