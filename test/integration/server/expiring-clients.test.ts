@@ -52,21 +52,22 @@ function reportsOf(user: string): Promise<readonly string[]> {
 }
 
 /**
- * Connects with a certificate shortly before the time of its warning. The margin grows until even a
- * busy machine manages that.
+ * Connects with a certificate shortly before it has only `leftMs` left. The margin grows until even
+ * a busy machine manages that.
  */
 async function connectEarly<Client extends Disposable>(
   name: string,
   open: (pair: KeyPair) => Promise<Client>,
+  leftMs = WARNING_MS,
 ) {
   for (let marginMs = 1000; ; marginMs *= 2) {
     const user = `${name}/${marginMs}`;
     const dueMs = Math.ceil((Date.now() + marginMs) / 1000) * 1000;
-    const pair = await clients.issueUntil(user, dueMs + WARNING_MS);
+    const pair = await clients.issueUntil(user, dueMs + leftMs);
     const client = await open(pair);
     if (Date.now() < dueMs) {
       onTestFinished(() => client[Symbol.dispose]());
-      return { user, pair, client, seconds: (dueMs + WARNING_MS) / 1000 };
+      return { user, pair, client, seconds: (dueMs + leftMs) / 1000 };
     }
     client[Symbol.dispose]();
   }
@@ -184,4 +185,10 @@ it("does not report a mirror whose files were renewed after it had connected", a
     expect(client.files.readCount).toBeGreaterThan(0);
   });
   expect(await reportsOf(user)).toEqual([]);
+});
+
+it("closes a connection when its certificate expires", async () => {
+  const { client } = await connectEarly("last-minute", openHttp2, 0);
+
+  expect(await client.goaway).toMatch(/certificate has expired/);
 });
