@@ -107,14 +107,15 @@ it("creates, keeps, changes and removes the users of a manifest", async () => {
     expect(await readFile(join(folder, file), "utf8")).not.toContain(b["ETCDCTL_PASSWORD"]);
   }
 
-  // A restart keeps the credentials, and replaces a lost password without ending the old one.
+  // A restart keeps the credentials, but revokes and replaces a password whose files are gone.
   await succeed("local", "stop");
   await rm(join(folder, "users/default/b"), { recursive: true });
   await succeed(...up, "it");
   expect(await readFile(fileOf("default/a", "tls.crt"), "utf8")).toBe(certificate);
   const renewed = await variablesOf("default/b");
   expect(renewed["ETCDCTL_PASSWORD"]).not.toBe(b["ETCDCTL_PASSWORD"]);
-  expect([await read(renewed), await read(b)]).toEqual(["of b\n", "of b\n"]);
+  expect(await read(renewed)).toBe("of b\n");
+  expect(await read(b)).toContain("authentication failed");
 
   await raftctl.specify(CLUSTER + user("a", "access: Root"));
   const refused = await raftctl.run(...up, "-f", raftctl.manifest);
@@ -135,7 +136,9 @@ it("creates, keeps, changes and removes the users of a manifest", async () => {
   expect(
     await read({ ...newA, ETCDCTL_CERT: join(old, "tls.crt"), ETCDCTL_KEY: join(old, "tls.key") }),
   ).toMatch(/revoked|auth token/);
-  expect(await read({ ...newB, ETCDCTL_PASSWORD: b["ETCDCTL_PASSWORD"]! })).toContain("password");
+  expect(await read({ ...newB, ETCDCTL_PASSWORD: renewed["ETCDCTL_PASSWORD"]! })).toContain(
+    "password",
+  );
   expect([fileOf("team/b"), fileOf("default/a", "url")].filter(existsSync)).toEqual([]);
   expect(await tenants()).toMatchObject({
     tenants: [
