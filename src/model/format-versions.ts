@@ -26,7 +26,6 @@
  */
 export const FORMAT_VERSION_FIRST = 1;
 export const FORMAT_VERSION_COMPACTION = 2;
-export const FORMAT_VERSION_MISSING_STATE = 3;
 export const FORMAT_VERSION_LEASES = 4;
 export const FORMAT_VERSION_COUNTED_KEYS = 5;
 export const FORMAT_VERSION_LARGE_RANGES = 6;

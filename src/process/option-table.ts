@@ -374,7 +374,7 @@ export function declareOptions(option: DeclareOption) {
       name: "max-format-version",
       placeholder: "VERSION",
       default: "0",
-      help: "the highest format that the cluster may begin to use, so that it can still be downgraded; a request that needs a newer one is refused; 0 means no limit",
+      help: "the highest format that the cluster may begin to use, so that it can still be downgraded; a request that needs a newer one is refused; a value below 19 counts as 19, and 0 means no limit",
       parse: integer({ min: 1, max: 1000, orZero: true }),
     }),
     checks: {
