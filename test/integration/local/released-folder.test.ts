@@ -8,6 +8,7 @@ import {
   releasedBuild,
   SUPPORTED_RELEASE,
 } from "../../suites/roll/released-build.ts";
+import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
 import { note } from "../../support/note.ts";
@@ -36,6 +37,12 @@ async function reserveDefaultPorts(root: string): Promise<void> {
   await new LocalStore({ folder }).change((state) => ({ ...state, ports }), signal);
 }
 
+/** Returns the message of the condition MembersTooOld, if the cluster has it. */
+async function adviceOf({ root }: RaftctlProcess): Promise<string | undefined> {
+  const { resource } = await new LocalStore({ folder: join(root, "default", "it") }).read();
+  return resource?.status?.conditions?.find(({ type }) => type === "MembersTooOld")?.message;
+}
+
 /**
  * The old programs write the folder, not a stored copy of one: only they can leave a cluster that
  * runs, which is what an upgrade meets.
@@ -50,13 +57,14 @@ describe.each(releases)(
       program = [process.execPath, join(folder, "dist/cli/raftctl.js")];
     });
 
-    /** Runs the cluster `it` with the old program, and writes into it with the present one. */
+    /** Runs the cluster `it` with the old program, and writes into it with that program. */
     async function runReleased(raftctl: RaftctlProcess): Promise<ReturnType<typeof raftctl.start>> {
       await reserveDefaultPorts(raftctl.root);
       const released = raftctl.up({}, ["-f", raftctl.manifest], program);
       const { endpoint } = await raftctl.ready();
       expect(endpoint).not.toBe("127.0.0.1:2379");
-      await raftctl.succeed("kv", "put", "greeting", "hello", PATIENT);
+      const put = raftctl.start(["kv", "put", "greeting", "hello", PATIENT], {}, program);
+      expect(await put.finished).toMatchObject({ code: 0 });
       return released;
     }
 
@@ -88,7 +96,13 @@ describe.each(releases)(
 
         await raftctl.succeed("local", "up", "it", "--detach", PATIENT);
 
+        if (release !== SUPPORTED_RELEASE) {
+          await eventually(async () => expect(await adviceOf(raftctl)).toContain("local stop"));
+          await raftctl.succeed("local", "stop", "it", PATIENT);
+          await raftctl.succeed("local", "up", "it", "--detach", PATIENT);
+        }
         await expectGreeting(raftctl);
+        expect(await adviceOf(raftctl)).toBeUndefined();
       },
     );
 
