@@ -1,5 +1,6 @@
 import { TRANSPORT } from "../../gen/methods.ts";
 import { TransportError, type TransportErrorDetail } from "../../transport/transport-error.ts";
+import { PEER_FORMAT_MIN } from "../../model/format-versions.ts";
 import { assertNever } from "../../utils/assert.ts";
 import type { RpcService } from "../../grpc/rpc.ts";
 import { RPC_CODE, type RpcCode, RpcError } from "../../grpc/rpc-error.ts";
@@ -49,7 +50,9 @@ function transportStatus(detail: TransportErrorDetail): RpcCode {
     case "STALE_STREAM":
       return RPC_CODE.FAILED_PRECONDITION;
     case "NEWER_FORMAT":
-      return RPC_CODE.UNIMPLEMENTED;
+      // After a permanent refusal, a member before 0.7.0 forgets this node's IP address, and then
+      // crashes as soon as this node's name does not resolve, as when its pod is replaced.
+      return detail.max < PEER_FORMAT_MIN ? RPC_CODE.UNAVAILABLE : RPC_CODE.UNIMPLEMENTED;
     case "NOT_RUNNING":
     case "CALL_FAILED":
       return RPC_CODE.UNAVAILABLE;

@@ -75,7 +75,7 @@ describe("a peer's port", () => {
 
   it("refuses a peer that understands no format of ours, with a sentence", async () => {
     const { grpcCode, message } = await openMessages(node, {
-      versions: { min: 2, max: 3 },
+      versions: { min: 2, max: 30 },
     }).refusal();
 
     expect(grpcCode).toBe(UNIMPLEMENTED);
@@ -99,7 +99,7 @@ describe("a peer's port", () => {
       versions: { min: 1, max: 1 },
     }).refusal();
 
-    expect(grpcCode).toBe(UNIMPLEMENTED);
+    expect(grpcCode).toBe(UNAVAILABLE);
     expect(message).toMatch(
       /node 2 needs peers that support format version 2, but node 1 knows up to 1: upgrade node 1/,
     );
