@@ -7,7 +7,6 @@ import { MachineCallMetrics } from "./hosting/call-metrics.ts";
 import type { MachineDependencies } from "./machines/machine-kind.ts";
 import { SessionMetrics } from "../state-machine/sessions/session-metrics.ts";
 import { TransportMetrics } from "../transport/transport-metrics.ts";
-import type { Introduction } from "../transport/types.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { NodeMetrics } from "../core/node-metrics.ts";
@@ -40,7 +39,7 @@ import { whyPlanAgain } from "./memory/memory-plan.ts";
 import { newClusterState } from "./identity/new-cluster.ts";
 import type { NodeProcessOptions } from "./options.ts";
 import type { Ports } from "./ports/ports.ts";
-import type { ListeningAddresses } from "./ports/listening-addresses.ts";
+import { introductionOf, type ListeningAddresses } from "./ports/listening-addresses.ts";
 import { type ProcessOutcome, failedOutcome } from "./process-outcome.ts";
 import {
   type Ending,
@@ -606,6 +605,9 @@ export class NodeProcess implements ProcessControl {
     const { clock, logger, memory, crashPoint, adminToken } = this.#dependencies;
     const { nodeId, clusterId } = identity;
     await removeAccessFile(this.#options.dataDir);
+    const call = { authorization: adminToken.authorization(), security: this.tls.outgoing() };
+    const volume = { ...this.#options, nodeId, book: this.#storage.memberBook() };
+    const copied = await whyCopied(volume, (address) => askStoreId(address, { ...call, logger }));
     const assigned = await AssignedNode.create(
       { ...this.#options, identity: { nodeId, clusterId } },
       {
@@ -617,7 +619,7 @@ export class NodeProcess implements ProcessControl {
         metrics: this.#nodeMetrics,
         transportMetrics: this.#transportMetrics,
         ...this.#machineMetrics,
-        introduction: () => this.#introduction(),
+        introduction: () => introductionOf(this.#options, this.#clientPort),
         historyBounds: () => this.#settings.history.bounds,
         holdPolicy: () => this.#settings.history.holdPolicy,
         formatLimit: () => this.#settings.formatLimit.version,
@@ -634,20 +636,6 @@ export class NodeProcess implements ProcessControl {
         failed: (error) => this.#readFailed(error),
       },
     );
-    const copied = await whyCopied(
-      {
-        nodeId,
-        advertised: this.#options.advertisePeerAddress,
-        book: this.#storage.memberBook(),
-        movesAllowed: this.#options.volumeMayMove,
-      },
-      (address) =>
-        askStoreId(address, {
-          authorization: adminToken.authorization(),
-          security: this.tls.outgoing(),
-          logger,
-        }),
-    );
     this.#assigned = assigned;
     this.#integrity.start(assigned);
     if (this.#dependencies.abandoned.has(clusterId)) {
@@ -662,12 +650,6 @@ export class NodeProcess implements ProcessControl {
       this.#withdraw(copied);
     }
     crashPoint("after-start");
-  }
-
-  #introduction(): Introduction {
-    const { memberName, advertiseClientAddress } = this.#options;
-    const ownPort = this.#clientPort === null ? "" : `:${this.#clientPort}`;
-    return { name: memberName, clientAddress: advertiseClientAddress ?? ownPort };
   }
 
   /**

@@ -102,8 +102,8 @@ export interface GrpcTransportDependencies {
    */
   readonly abandoned?: () => void;
   /**
-   * Called for each incoming stream whose handshake proves that it is from a member of this cluster.
-   * The stream is read only when the promise has resolved, and ends if it rejects.
+   * Called for each incoming stream whose handshake proves that it is from a member of this
+   * cluster. The stream is read only when the promise has resolved, and ends if it rejects.
    */
   readonly admitted?: (stream: { readonly isEncrypted: boolean }) => Promise<void>;
   readonly clock: Clock;

@@ -29,7 +29,9 @@ export function planRevocations(observation: ClusterObservation): RevocationPlan
   return { revoked, pods };
 }
 
-/** Says which responding members still accept a revoked certificate, or returns null if none does. */
+/**
+ * Says which responding members still accept a revoked certificate, or returns null if none does.
+ */
 export function whyNotRevoked(observation: ClusterObservation): string | null {
   const { revoked, pods } = planRevocations(observation);
   if (revoked.length === 0) {

@@ -13,7 +13,7 @@ const POD_HOST = /^(.+)-\d+\.\1-peers\.([^.:]+)\.svc(?:\.|:|$)/;
  *
  * A copied volume holds the member addresses of the original cluster. A node that is started on it
  * would connect to those members, which could not tell it from the original node. So this is
- * checked before the Raft node runs. A changed address counts as a copy unless `movesAllowed`.
+ * checked before the Raft node runs. A changed address counts as a copy unless `volumeMayMove`.
  * Between pods their names decide instead, because the operator records a move within a RaftCluster
  * and a pod cannot be given the option.
  *
@@ -23,13 +23,13 @@ const POD_HOST = /^(.+)-\d+\.\1-peers\.([^.:]+)\.svc(?:\.|:|$)/;
 export async function whyCopied(
   facts: {
     readonly nodeId: number;
-    readonly advertised: string | null;
+    readonly advertisePeerAddress: string | null;
     readonly book: Pick<MemberBook, "members">;
-    readonly movesAllowed: boolean;
+    readonly volumeMayMove: boolean;
   },
   storeIdAt: (address: string) => Promise<string | null>,
 ): Promise<string | null> {
-  const { nodeId, advertised, book, movesAllowed } = facts;
+  const { nodeId, advertisePeerAddress: advertised, book, volumeMayMove } = facts;
   const own = book.members.find((member) => member.nodeId === nodeId);
   // A cluster of one has no other members that a copy could deceive, so it may always start.
   const isAlone = book.members.length === 1;
@@ -41,7 +41,7 @@ export async function whyCopied(
   if (advertised !== null) {
     const [before, now] = [raftClusterOf(own.address), raftClusterOf(advertised)];
     const arePods = before !== null && now !== null;
-    if (arePods ? before !== now : !movesAllowed) {
+    if (arePods ? before !== now : !volumeMayMove) {
       const move = arePods
         ? ""
         : ". If you have moved this member yourself, start it with the option moved-volume=start and record its new address with the admin call AddLearnerNode";

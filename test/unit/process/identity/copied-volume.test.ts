@@ -5,18 +5,21 @@ function ask(
   from: string,
   to: string | null,
   options: {
-    movesAllowed?: boolean;
+    volumeMayMove?: boolean;
     count?: number;
     storeIdAt?: Parameters<typeof whyCopied>[1];
   } = {},
 ) {
-  const { movesAllowed = false, count = 3, storeIdAt = async () => null } = options;
+  const { volumeMayMove = false, count = 3, storeIdAt = async () => null } = options;
   const members = Array.from({ length: count }, (_, at) => ({
     nodeId: at + 1,
     address: at === 0 ? from : `other-${at}:2380`,
     storeId: `store-${at}`,
   }));
-  return whyCopied({ nodeId: 1, advertised: to, book: { members }, movesAllowed }, storeIdAt);
+  return whyCopied(
+    { nodeId: 1, advertisePeerAddress: to, book: { members }, volumeMayMove },
+    storeIdAt,
+  );
 }
 
 const POD = "live-0.live-peers.default.svc:2380";
@@ -27,7 +30,7 @@ describe("a volume that its members know under another address", () => {
     ["another name", "copy-0.copy-peers.default.svc:2380"],
     ["another namespace", "live-0.live-peers.staging.svc:2380"],
   ])("is a copy in a pod with %s, whatever the option says", async (_what, to) => {
-    const refusal = await ask(POD, to, { movesAllowed: true });
+    const refusal = await ask(POD, to, { volumeMayMove: true });
 
     expect(refusal).toContain(`at ${POD}, and is started as ${to}`);
     expect(refusal).not.toContain("moved-volume");
@@ -41,9 +44,9 @@ describe("a volume that its members know under another address", () => {
     ["no address is advertised", HOST, null, false],
     ["the option allows the move", HOST, OTHER_HOST, true],
     ["only the pod's ordinal differs", POD, "live-1.live-peers.default.svc:2380", false],
-  ])("is started if %s, unless the original runs", async (_what, from, to, movesAllowed) => {
+  ])("is started if %s, unless the original runs", async (_what, from, to, volumeMayMove) => {
     const beside = (storeId: string | null) =>
-      ask(from, to, { movesAllowed, storeIdAt: async (at) => (at === from ? storeId : null) });
+      ask(from, to, { volumeMayMove, storeIdAt: async (at) => (at === from ? storeId : null) });
 
     expect(await beside(null)).toBeNull();
     expect(await beside("store-1")).toBeNull();
