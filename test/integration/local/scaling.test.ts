@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
+import { FORMAT_VERSION_CHECKPOINTS } from "../../../src/model/format-versions.ts";
 import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { crashPoints, isEveryPointAsked, TIMEOUT_MS } from "./crash-points.ts";
@@ -61,7 +61,7 @@ describe("a local cluster of real nodes", () => {
       const { members = [], nextNodeID, formatVersion } = await cluster.status();
       expect(members.map(({ nodeID }) => nodeID)).toEqual(["1", "4"]);
       expect(nextNodeID).toBe("5");
-      expect(formatVersion).toBe(FORMAT_VERSION_VALUE_FILES);
+      expect(formatVersion).toBe(FORMAT_VERSION_CHECKPOINTS);
     },
     TIMEOUT_MS,
   );

@@ -5,6 +5,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { snapshotFile } from "../../../src/api/maintenance/snapshot-file.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
+import { FORMAT_VERSION_CHECKPOINTS } from "../../../src/model/format-versions.ts";
 import { restoreVolume } from "../../../src/snapshot-files/restored-volume.ts";
 import { laterSnapshot } from "../../../src/snapshot-files/later-snapshot.ts";
 import { openSnapshot } from "../../../src/snapshot-files/open-snapshot.ts";
@@ -52,7 +53,7 @@ describe("a volume with a restored snapshot", () => {
     return { node, admin, kv };
   }
 
-  it("begins a new cluster, which uses the formats of the old one, and joins none", async () => {
+  it("begins a new cluster, which has the format of any new one, and joins none", async () => {
     await restoreVolume(dataFolder(folder), { snapshot: await openSnapshot(file), signal: SIGNAL });
     const { admin, kv } = await startClients();
     const { storeId } = await admin.status();
@@ -65,7 +66,7 @@ describe("a volume with a restored snapshot", () => {
 
     expect(await kv.get("a")).toBe("2");
     expect((await kv.put("b", "")).header?.revision).toBe(3004);
-    expect((await admin.status()).formatVersionUsed).toBe(2);
+    expect((await admin.status()).formatVersionUsed).toBe(FORMAT_VERSION_CHECKPOINTS);
   });
 
   it("is not taken by another state machine than the key-value store", async () => {
