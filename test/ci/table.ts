@@ -92,7 +92,7 @@ export const GATE: readonly Stage[] = [
     [step("workflows", 1, "actionlint -shellcheck= -pyflakes=", "go", "actionlint")],
   ),
   stage(
-    [step("data of the oldest release, and a roll from 0.7.0", 4, withHistory(SHORT_ROLL))],
+    [step("data of the oldest release, and a roll from 0.7.0", 3, withHistory(SHORT_ROLL))],
     [
       step("durability", 1, npm("durability"), "strace"),
       OLDEST_API_SERVER,

@@ -105,12 +105,15 @@ async function tryRelease(
       await cluster.close();
     }
   };
-  await withCluster([], (cluster) =>
-    openOldVolumes({ cluster, release, load: keyLoad({ cluster, release, random }) }, report),
-  );
-  await withCluster([counter], (cluster) =>
-    openOldVolumes({ cluster, release, load: counterLoad({ cluster, release, random }) }, report),
-  );
+  // The mixed cluster kills members of the supported release too, which is enough for a short run.
+  if (!isShort || release !== SUPPORTED_RELEASE) {
+    await withCluster([], (cluster) =>
+      openOldVolumes({ cluster, release, load: keyLoad({ cluster, release, random }) }, report),
+    );
+    await withCluster([counter], (cluster) =>
+      openOldVolumes({ cluster, release, load: counterLoad({ cluster, release, random }) }, report),
+    );
+  }
   if (release === SUPPORTED_RELEASE) {
     await withCluster([], (cluster) => {
       const writers = new Writers({ addresses: () => cluster.clientAddresses, random });
