@@ -51,12 +51,15 @@ it.each([
   ["target", PLAN, ["copying"]],
   ["target", `tenant restore${PLAN}`, ["incomplete"]],
   ["target", `tenant restoresuspension${PLAN}`, ["incomplete", "suspended"]],
-] as const)("reads and writes the gate %s %s as it has always been stored", (state, plan, reasons) => {
-  const closure = closureOf({ state, plan });
+] as const)(
+  "reads and writes the gate %s %s as it has always been stored",
+  (state, plan, reasons) => {
+    const closure = closureOf({ state, plan });
 
-  expect(closure).toMatchObject({ reasons, plan: PLAN });
-  expect(storedClosure(closure)).toEqual({ state, plan });
-});
+    expect(closure).toMatchObject({ reasons, plan: PLAN });
+    expect(storedClosure(closure)).toEqual({ state, plan });
+  },
+);
 
 it.each([`suspension${PLAN}`, FENCED_PLAN])("leaves open what was opened with %s", (plan) => {
   expect(closureOf({ state: "open", plan })).toMatchObject({ reasons: [], plan: PLAN });
