@@ -213,7 +213,7 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
     step("gray failures", 8, npm("gray"), "go", "iptables", "strace"),
   ],
   soak: [step("durability", 1, npm("durability"), "strace"), step("soak", 25, npm("soak"))],
-  roll: [step("data of every release, and a long roll", 12, withHistory(npm("roll")))],
+  roll: [step("data of every release, and a long roll", 18, withHistory(npm("roll")))],
   mirrors: [step("all scenarios", 35, npm("mirror"), "go", "etcd", "iptables", "kubernetes")],
   "e2e-smoke": [
     scenarios("smoke", 12),
