@@ -39,7 +39,7 @@ interface Facts {
 }
 
 /**
- * Records the names in the spec, and revokes the recorded ones that it no longer has. The Secret of
+ * Records the names in the spec, and revokes the recorded names that the spec lacks. The Secret of
  * the users' CA must exist. A revocation counts only once it is recorded.
  */
 export async function keepIssuedNames(

@@ -9,7 +9,7 @@ import {
 } from "../../tls/revoked-names.ts";
 import { SettingsFile, type SettingsFileDependencies } from "./settings-file.ts";
 
-/** RocksDB ignores this file. */
+/** This file lies in the data folder, beside the database, which ignores it. */
 const FILE_NAME = "revoked-names.json";
 
 /**

@@ -5,7 +5,7 @@ import { integerAt, isRecord, textAt, valueAt } from "../../utils/json.ts";
 import type { NodeProcessOptions } from "../options.ts";
 import { SettingsFile, type SettingsFileDependencies } from "./settings-file.ts";
 
-/** RocksDB ignores this file. */
+/** This file lies in the data folder, beside the database, which ignores it. */
 const FILE_NAME = "settings.json";
 
 /** Every setting is stored here unless it is listed below, so the compiler asks for a new one. */
