@@ -11344,6 +11344,9 @@ export namespace raft {
             /** BootstrapRequest peerAddress. */
             peerAddress: string;
 
+            /** BootstrapRequest authMode. */
+            authMode: raft.v1.AuthMode;
+
             /**
              * Encodes the specified BootstrapRequest message. Does not implicitly {@link raft.v1.BootstrapRequest.verify|verify} messages.
              * @param message BootstrapRequest message or plain object to encode
@@ -11379,6 +11382,9 @@ export namespace raft {
 
                 /** BootstrapRequest peerAddress */
                 peerAddress?: (string|null);
+
+                /** BootstrapRequest authMode */
+                authMode?: (raft.v1.AuthMode|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

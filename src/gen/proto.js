@@ -27924,6 +27924,7 @@ export const raft = $root.raft = (() => {
              * @property {number|null} [nodeId] BootstrapRequest nodeId
              * @property {string|null} [storeId] BootstrapRequest storeId
              * @property {string|null} [peerAddress] BootstrapRequest peerAddress
+             * @property {raft.v1.AuthMode|null} [authMode] BootstrapRequest authMode
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -27988,6 +27989,14 @@ export const raft = $root.raft = (() => {
             BootstrapRequest.prototype.peerAddress = "";
 
             /**
+             * BootstrapRequest authMode.
+             * @member {raft.v1.AuthMode} authMode
+             * @memberof raft.v1.BootstrapRequest
+             * @instance
+             */
+            BootstrapRequest.prototype.authMode = 0;
+
+            /**
              * Encodes the specified BootstrapRequest message. Does not implicitly {@link raft.v1.BootstrapRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.BootstrapRequest
@@ -28011,6 +28020,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.storeId);
                 if (message.peerAddress != null && $Object.hasOwnProperty.call(message, "peerAddress") && message.peerAddress !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.peerAddress);
+                if (message.authMode != null && $Object.hasOwnProperty.call(message, "authMode") && message.authMode !== 0)
+                    writer.uint32(/* id 5, wireType 0 =*/40).int32(message.authMode);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -28089,6 +28100,15 @@ export const raft = $root.raft = (() => {
                                 message.peerAddress = value;
                             else
                                 delete message.peerAddress;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.authMode = value;
+                            else
+                                delete message.authMode;
                             continue;
                         }
                     }
