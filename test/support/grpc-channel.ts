@@ -5,6 +5,7 @@ import {
   constants,
   type IncomingHttpHeaders,
 } from "node:http2";
+import type { ConnectionOptions } from "node:tls";
 
 export type GrpcAnswer =
   | { readonly kind: "answered"; readonly message: Buffer }
@@ -50,9 +51,15 @@ export class GrpcChannel {
   /** Connects in the background; calls that come before wait for it. */
   static open(
     address: string,
-    { bearer, headers }: { readonly bearer?: string; readonly headers?: Headers } = {},
+    options: {
+      readonly bearer?: string;
+      readonly headers?: Headers;
+      readonly tls?: Pick<ConnectionOptions, "ca" | "cert" | "key" | "servername">;
+    } = {},
   ): GrpcChannel {
-    const session = connect(`http://${address}`, { maxSessionMemory: SESSION_MEGABYTES });
+    const { bearer, headers, tls } = options;
+    const url = `${tls === undefined ? "http" : "https"}://${address}`;
+    const session = connect(url, { ...tls, maxSessionMemory: SESSION_MEGABYTES });
     const login = bearer === undefined ? {} : { authorization: `Bearer ${bearer}` };
     return new GrpcChannel(session, { ...headers, ...login });
   }

@@ -28,14 +28,16 @@ export class SecretClient implements Disposable {
   readonly #callMs: number;
   #token: string | null = null;
 
+  /** With `serverName`, the certificate must have that name instead of the address's host. */
   constructor(
     address: string,
     secret: SecretTexts,
-    { callMs = WAIT_MAX_MS }: { callMs?: number } = {},
+    { callMs = WAIT_MAX_MS, serverName }: { callMs?: number; serverName?: string } = {},
   ) {
     const { "ca.crt": ca, "tls.crt": cert, "tls.key": key } = secret;
+    const names = serverName === undefined ? {} : { hosts: [serverName] };
     const security =
-      ca === undefined ? null : { secureContext: createSecureContext({ ca, cert, key }) };
+      ca === undefined ? null : { secureContext: createSecureContext({ ca, cert, key }), ...names };
     this.#channel = openChannel(address, { isShared: false, security });
     this.#secret = secret;
     this.#callMs = callMs;

@@ -1,7 +1,8 @@
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
-import { clientServiceName, podName } from "../../../src/operator/crd/names.ts";
+import { CLIENT_PORT, clientServiceName, podName } from "../../../src/operator/crd/names.ts";
 import { conditionOf, isPodReady, isReady, type PodObject, waitFor } from "./kubernetes.ts";
+import { appName, type LoginChoice, loginOf } from "./logins.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
 
 export interface ClusterRef {
@@ -9,7 +10,7 @@ export interface ClusterRef {
   readonly name: string;
 }
 
-/** A resource as users write it. */
+/** A resource as users write it. Unless `spec` says otherwise, it requires a login and TLS. */
 export function raftCluster(
   cluster: ClusterRef,
   spec: Readonly<Record<string, unknown>> = {},
@@ -110,19 +111,36 @@ export async function replacePod(context: ScenarioContext, cluster: ClusterRef):
   });
 }
 
-/** Runs etcdctl in its own pod, against the client Service, and returns its output. */
-export function etcdctl(
+interface EtcdctlOptions extends LoginChoice {
+  /** The default is the client Service. */
+  readonly hosts?: readonly string[];
+  readonly mayFail?: boolean;
+  readonly timeoutMs?: number;
+}
+
+/** Runs etcdctl in its own pod, which mounts the Secret of its user, and returns its output. */
+export async function etcdctl(
   context: ScenarioContext,
   cluster: ClusterRef,
   args: readonly string[],
+  options: EtcdctlOptions = {},
 ): Promise<string> {
+  const { hosts = [clientServiceName(cluster.name)], secretName, ...limits } = options;
+  const login = await loginOf(context, cluster, options);
+  const hasTls = "ca.crt" in login;
+  const endpoints = hosts.map((host) => `${hasTls ? "https" : "http"}://${host}:${CLIENT_PORT}`);
   return runInPod(context, {
+    ...limits,
+    ...(hasTls ? { secretName: secretName ?? appName(cluster) } : {}),
     namespace: cluster.namespace,
     name: "etcdctl",
     image: context.images.etcdctl,
     command: [
       "etcdctl",
-      `--endpoints=http://${clientServiceName(cluster.name)}:2379`,
+      `--endpoints=${endpoints.join(",")}`,
+      ...(hasTls ? ["--cacert=/secret/ca.crt"] : []),
+      ...("tls.crt" in login ? ["--cert=/secret/tls.crt", "--key=/secret/tls.key"] : []),
+      ...("password" in login ? [`--user=${login["username"]}:${login["password"]}`] : []),
       "--command-timeout=10s",
       ...args,
     ],
@@ -205,8 +223,9 @@ export async function put(
   context: ScenarioContext,
   cluster: ClusterRef,
   pair: { readonly key: string; readonly value: string },
+  login: LoginChoice = {},
 ): Promise<void> {
-  const answer = await etcdctl(context, cluster, ["put", pair.key, pair.value]);
+  const answer = await etcdctl(context, cluster, ["put", pair.key, pair.value], login);
   check(answer === "OK", `etcdctl put answered ${JSON.stringify(answer)}, not OK`);
 }
 
@@ -214,8 +233,9 @@ export async function expectValue(
   context: ScenarioContext,
   cluster: ClusterRef,
   pair: { readonly key: string; readonly value: string },
+  login: LoginChoice = {},
 ): Promise<void> {
-  const answer = await etcdctl(context, cluster, ["get", "--print-value-only", pair.key]);
+  const answer = await etcdctl(context, cluster, ["get", "--print-value-only", pair.key], login);
   check(
     answer === pair.value,
     `etcdctl get ${pair.key} gave ${JSON.stringify(answer)}, not ${JSON.stringify(pair.value)}`,

@@ -1,13 +1,14 @@
 import { KV } from "../../../src/gen/methods.ts";
 import { inParallel, numbersBelow } from "../../support/in-parallel.ts";
-import { SecretClient } from "../../support/secret-client.ts";
+import type { SecretClient } from "../../support/secret-client.ts";
 import { type ClusterRef, waitReady } from "./clients.ts";
+import { connectToPod, loginOf } from "./logins.ts";
 import type { ScenarioContext } from "./scenario.ts";
 
 const PUTS_PER_TXN = 100;
 const WORKERS = 4;
 
-/** Connects to the leader's pod. This machine only reaches the pods of the test cluster. */
+/** Connects to the leader's pod as `NAME-app`. This machine only reaches the pods of the test cluster. */
 export async function connectToLeader(
   context: ScenarioContext,
   cluster: ClusterRef,
@@ -20,7 +21,7 @@ export async function connectToLeader(
     `--namespace=${cluster.namespace}`,
     "--output=jsonpath={.status.podIP}",
   ]);
-  return new SecretClient(`${address.trim()}:2379`, {});
+  return connectToPod(`${address.trim()}:2379`, await loginOf(context, cluster));
 }
 
 /** The key with this number. Its value is the same text. */

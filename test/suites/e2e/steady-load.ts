@@ -1,8 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { KV } from "../../../src/gen/methods.ts";
 import { LedgerWriter, type Outcome } from "../../support/ledger-writer.ts";
-import { SecretClient } from "../../support/secret-client.ts";
-import { check } from "./scenario.ts";
+import type { SecretClient } from "../../support/secret-client.ts";
+import { addressOf } from "./archives.ts";
+import type { ClusterRef } from "./clients.ts";
+import { connectToPod, loginOf, rootLoginOf } from "./logins.ts";
+import { check, type ScenarioContext } from "./scenario.ts";
 
 const KEYS = 1000;
 const WORKERS = 50;
@@ -18,14 +21,25 @@ export interface AcknowledgedWrite {
 export class SteadyLoad implements Disposable {
   readonly writes: AcknowledgedWrite[] = [];
   readonly #client: SecretClient;
+  readonly #root: SecretClient;
   #count = 0;
 
-  constructor(address: string) {
-    this.#client = new SecretClient(address, {});
+  /** It closes both clients. `root` is only used to compact. */
+  constructor(client: SecretClient, root: SecretClient = client) {
+    this.#client = client;
+    this.#root = root;
+  }
+
+  /** Connects to the first member of a cluster, to write as `NAME-app`. */
+  static async on(context: ScenarioContext, cluster: ClusterRef): Promise<SteadyLoad> {
+    const address = await addressOf(context, cluster);
+    const [app, root] = [await loginOf(context, cluster), await rootLoginOf(context, cluster)];
+    return new SteadyLoad(connectToPod(address, app), connectToPod(address, root));
   }
 
   [Symbol.dispose](): void {
     this.#client[Symbol.dispose]();
+    this.#root[Symbol.dispose]();
   }
 
   /** Writes at this rate until `work` is done. Returns the rate that it has reached. */
@@ -52,15 +66,16 @@ export class SteadyLoad implements Disposable {
    */
   async compact(revision?: number): Promise<void> {
     const { header } = await this.#client.call(KV.Range, { key: Buffer.from("none") });
-    await this.#client.call(KV.Compact, {
+    await this.#root.call(KV.Compact, {
       revision: revision ?? header?.revision ?? 0,
       physical: true,
     });
   }
 
   /** Checks that another cluster has exactly the state of one revision, and returns that. */
-  async revisionOf(address: string): Promise<number> {
-    using restored = new SecretClient(address, {});
+  async revisionOf(context: ScenarioContext, cluster: ClusterRef, pod?: string): Promise<number> {
+    const address = await addressOf(context, cluster, pod);
+    using restored = connectToPod(address, await loginOf(context, cluster));
     const all = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
     const { header, kvs } = await restored.call(KV.Range, all);
     const revision = header?.revision ?? 0;

@@ -1,13 +1,9 @@
 import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import {
-  TOKEN_KEY,
-  tlsSecretName,
-  tokenSecretName,
-  userSecretName,
-} from "../../../src/operator/crd/names.ts";
+import { TOKEN_KEY, tlsSecretName, tokenSecretName } from "../../../src/operator/crd/names.ts";
 import type { ClusterRef } from "./clients.ts";
 import { type PodObject, waitFor } from "./kubernetes.ts";
+import { appName, type LoginChoice } from "./logins.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
 
 const PROGRAM = "test/suites/e2e/pod-programs/writer.ts";
@@ -63,12 +59,12 @@ export class Writer {
 
   /**
    * Starts it and waits for its first acknowledged writes. `machine` may name one that will not be
-   * disconnected. With `user`, it writes by TLS with the certificate of this user.
+   * disconnected. It logs in with the certificate in the chosen Secret, once that exists.
    */
   static async start(
     context: ScenarioContext,
     cluster: ClusterRef,
-    options: { readonly machine?: string; readonly user?: string } = {},
+    options: LoginChoice & { readonly machine?: string } = {},
   ): Promise<Writer> {
     const { kubernetes, images, root } = context;
     const { namespace } = cluster;
@@ -206,9 +202,9 @@ function writerPod(facts: {
   readonly image: string;
   readonly cluster: ClusterRef;
   readonly machine?: string;
-  readonly user?: string;
+  readonly secretName?: string | null;
 }): unknown {
-  const { pod, paths, image, cluster, machine, user = "nobody" } = facts;
+  const { pod, paths, image, cluster, machine, secretName = appName(cluster) } = facts;
   const { namespace, name } = cluster;
   const environment = {
     CLUSTER: name,
@@ -264,7 +260,10 @@ function writerPod(facts: {
         },
         { name: "token", secret: { secretName: tokenSecretName(name), optional: true } },
         { name: "tls", secret: { secretName: tlsSecretName(name), optional: true } },
-        { name: "user", secret: { secretName: userSecretName(name, user), optional: true } },
+        {
+          name: "user",
+          ...(secretName === null ? { emptyDir: {} } : { secret: { secretName, optional: true } }),
+        },
         { name: "scratch", emptyDir: {} },
       ],
     },

@@ -9,7 +9,7 @@ import { rfc3339 } from "../../../../src/operator/crd/rfc3339.ts";
 import { listAt, textAt, valueAt } from "../../../../src/utils/json.ts";
 import { HttpProxy } from "../../../support/http-proxy.ts";
 import { inParallel, numbersBelow } from "../../../support/in-parallel.ts";
-import { addressOf, untilArchive } from "../archives.ts";
+import { untilArchive } from "../archives.ts";
 import { backupWith, checkComplete, createBackup, hasEnded, whyOf } from "../backups.ts";
 import { type ClusterRef, deleteCluster, raftCluster, waitReady } from "../clients.ts";
 import {
@@ -128,7 +128,7 @@ async function archiveAndRestore(
       await untilArchive(scene, "the first snapshot", (now) => "recoverableUntil" in now);
     },
   );
-  using load = new SteadyLoad(await addressOf(context, cluster));
+  using load = await SteadyLoad.on(context, cluster);
   await load.during(50, () => sleep(5000));
   // A restore may use a state from three seconds earlier, and the time is rounded down.
   const between = rfc3339(Date.now() + 4000);
@@ -146,7 +146,7 @@ async function archiveAndRestore(
     const restore = { source: destination, path: pathOf(folder), toTime: between, encryption };
     await kubernetes.apply(raftCluster(back, { bootstrap: { restore }, auxiliaryPods }));
     await waitReady(context, back, WAIT_MAX_MS);
-    const revision = await load.revisionOf(await addressOf(context, back));
+    const revision = await load.revisionOf(context, back);
     check(revision === wanted, `revision ${revision} is restored, not ${wanted}`);
   });
   await step("a trial restore passes, and the cluster is restored in place", () =>
@@ -159,8 +159,7 @@ async function archiveAndRestore(
         `kubectl raft restore saved --from ${folder} --to-time ${between} --keep-revision --yes`,
       );
       const { status } = await waitReady(context, cluster, WAIT_MAX_MS);
-      const address = await addressOf(context, cluster, status?.leader?.podName);
-      const revision = await load.revisionOf(address);
+      const revision = await load.revisionOf(context, cluster, status?.leader?.podName);
       check(revision === wanted, `revision ${revision} is restored, not ${wanted}`);
     }),
   );

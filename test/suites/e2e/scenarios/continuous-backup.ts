@@ -4,7 +4,7 @@ import { ARCHIVE_LABEL } from "../../../../src/operator/crd/names.ts";
 import { rfc3339 } from "../../../../src/operator/crd/rfc3339.ts";
 import type { S3Server } from "../../../support/s3-server.ts";
 import { TcpProxy } from "../../../support/tcp-proxy.ts";
-import { addressOf, STOPPED_WITHOUT_BUCKET, untilArchive } from "../archives.ts";
+import { STOPPED_WITHOUT_BUCKET, untilArchive } from "../archives.ts";
 import { BUCKET, createKeys, unableToReachS3, withS3Server } from "../backups.ts";
 import { type ClusterRef, patchSpec, put, raftCluster, waitReady } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
@@ -198,7 +198,7 @@ async function withArchive(
           (now) => "recoverableUntil" in now,
         );
       });
-      using load = new SteadyLoad(await addressOf(context, cluster));
+      using load = await SteadyLoad.on(context, cluster);
       await use({ context, server, way, cluster, load });
     } finally {
       await way.close();
@@ -220,7 +220,7 @@ async function restore(
   const bootstrap = { restore: { source: bucketAt(server.endpoint), path, ...target } };
   await context.kubernetes.apply(raftCluster(restored, { bootstrap }));
   await waitReady(context, restored, WAIT_MAX_MS);
-  return await load.revisionOf(await addressOf(context, restored));
+  return await load.revisionOf(context, restored);
 }
 
 function bucketAt(endpoint: string): object {

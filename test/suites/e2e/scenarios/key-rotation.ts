@@ -6,7 +6,7 @@ import { rfc3339 } from "../../../../src/operator/crd/rfc3339.ts";
 import { integerAt, listAt, textAt } from "../../../../src/utils/json.ts";
 import { fetchPage } from "../../../support/fetch-page.ts";
 import type { AccessKeys, S3Server } from "../../../support/s3-server.ts";
-import { addressOf, STOPPED_WITHOUT_BUCKET, untilArchive } from "../archives.ts";
+import { STOPPED_WITHOUT_BUCKET, untilArchive } from "../archives.ts";
 import { BUCKET, unableToReachS3, withS3Server } from "../backups.ts";
 import { type ClusterRef, patchSpec, raftCluster, waitReady } from "../clients.ts";
 import { type KubernetesObject, waitFor } from "../kubernetes.ts";
@@ -62,7 +62,7 @@ async function rotateKeys(context: ScenarioContext, server: S3Server): Promise<v
       (now) => "recoverableUntil" in now,
     );
   });
-  using load = new SteadyLoad(await addressOf(context, cluster));
+  using load = await SteadyLoad.on(context, cluster);
   const scene = { context, server, cluster, load, folder: folder.replace(`s3://${BUCKET}/`, "") };
   const times = new Map<string, string>();
 
@@ -194,7 +194,7 @@ async function checkRestore(
   const { context, load } = scene;
   const restored = await createRestore(scene, { ...wanted, secretName: "age" });
   await waitReady(context, restored, WAIT_MAX_MS);
-  const revision = await load.revisionOf(await addressOf(context, restored));
+  const revision = await load.revisionOf(context, restored);
   const atMs = load.writes.find((write) => write.revision === revision)?.atMs ?? 0;
   check(
     Math.abs(atMs - Date.parse(wanted.toTime)) < 3000,

@@ -1,3 +1,5 @@
+import { waitReady } from "../clients.ts";
+import { loginOf } from "../logins.ts";
 import { zonalCluster } from "../placement.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { secondsSince } from "../suite.ts";
@@ -40,7 +42,10 @@ function troubleScenario(name: string, run: Run): Scenario {
       try {
         await using _admission = run.hasWebhook ? await startAdmission(stage) : null;
         await kubernetes.apply(zonalCluster(context, cluster, { replicas: run.replicas }));
-        await using troubled = new TroubledCluster(stage, await readWorld(kubernetes, cluster));
+        await waitReady(context, cluster, 360_000);
+        const login = await loginOf(context, cluster);
+        const world = await readWorld(kubernetes, cluster);
+        await using troubled = new TroubledCluster(stage, world, login);
         const policy = run.hasWebhook ? " behind a mutating webhook" : "";
         await step(`${run.replicas} members${policy}`, () => troubled.untilHealthy());
         for (const [at, round] of run.rounds(troubled.world).entries()) {

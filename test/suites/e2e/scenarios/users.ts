@@ -118,7 +118,9 @@ export const USERS: Scenario = {
       await untilCertificate(context, cluster);
       await setMode(context, cluster, "Off");
     });
-    const writer = await Writer.start(context, cluster, { user: USER });
+    const writer = await Writer.start(context, cluster, {
+      secretName: userSecretName(cluster.name, USER),
+    });
     await step("Allow: the status names a client without a user", async () => {
       await setMode(context, cluster, "Allow");
       check((await asNobody("put", "other", "1")) === "OK", "a client without a user cannot write");

@@ -39,14 +39,13 @@ export const WRONG_DELETE: Scenario = {
         apiVersion: "raft.crabmq.io/v1alpha1",
         kind: "RaftUser",
         metadata: { namespace, name: "app" },
-        // The writer mounts the Secret with this name.
-        spec: { clusterName: "demo", access: "Root", secret: { name: "demo-user-app" } },
+        spec: { clusterName: "demo", access: "Root" },
       });
       await waitReady(context, cluster, WAIT_MAX_MS);
       await messageWith(context, cluster, { type: "DeletionProtected", text: "refuses" });
       return secretOf(context, "app", namespace);
     });
-    const writer = await Writer.start(context, cluster, { user: "app" });
+    const writer = await Writer.start(context, cluster, { secretName: "app" });
 
     await step("every deletion is refused, also without an operator", () =>
       checkRefusals(context, cluster),

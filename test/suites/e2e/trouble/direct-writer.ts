@@ -3,6 +3,8 @@ import { CLIENT_PORT } from "../../../../src/operator/crd/names.ts";
 import { type GrpcAnswer, GrpcChannel } from "../../../support/grpc-channel.ts";
 import { LedgerWriter, outcomeOfAnswer } from "../../../support/ledger-writer.ts";
 import { poll } from "../../../support/poll.ts";
+import type { SecretTexts } from "../../../support/secret-client.ts";
+import { MEMBER_NAME } from "../logins.ts";
 import { check } from "../scenario.ts";
 
 const { PutRequest, RangeRequest, RangeResponse } = etcdserverpb;
@@ -13,12 +15,14 @@ const { PutRequest, RangeRequest, RangeResponse } = etcdserverpb;
  */
 export class DirectWriter implements AsyncDisposable {
   readonly #hosts: () => readonly string[];
+  readonly #login: SecretTexts;
   readonly #channels = new Map<string, GrpcChannel>();
   readonly #ledger: LedgerWriter;
   #calls = 0;
 
-  constructor(hosts: () => readonly string[]) {
+  constructor(hosts: () => readonly string[], login: SecretTexts) {
     this.#hosts = hosts;
+    this.#login = login;
     this.#ledger = new LedgerWriter(
       async ({ key }) => {
         const bytes = Buffer.from(key);
@@ -69,6 +73,12 @@ export class DirectWriter implements AsyncDisposable {
     return hosts[this.#calls % hosts.length];
   }
 
+  #open(host: string): GrpcChannel {
+    const { "ca.crt": ca, "tls.crt": cert, "tls.key": key } = this.#login;
+    const tls = { ca, cert, key, servername: MEMBER_NAME };
+    return GrpcChannel.open(`${host}:${CLIENT_PORT}`, { tls });
+  }
+
   async #call(
     method: string,
     request: Uint8Array,
@@ -79,7 +89,7 @@ export class DirectWriter implements AsyncDisposable {
       return { kind: "lost", mayBeSent: false };
     }
     const known = this.#channels.get(host);
-    const channel = known?.isClosed === false ? known : GrpcChannel.open(`${host}:${CLIENT_PORT}`);
+    const channel = known?.isClosed === false ? known : this.#open(host);
     this.#channels.set(host, channel);
     // A call does not end by itself while its connection to a disconnected pod is being opened.
     const timer = setTimeout(() => channel.close(), timeoutMs + 500);

@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { poll } from "../../../support/poll.ts";
+import type { SecretTexts } from "../../../support/secret-client.ts";
 import { whyNotConverged } from "./convergence.ts";
 import { DirectWriter } from "./direct-writer.ts";
 import { beginEvent, type End, noTrouble, type Stage, type Trouble } from "./events.ts";
@@ -34,13 +35,15 @@ export class TroubledCluster implements AsyncDisposable {
   /** Whether the API server is stopped, so that the last look has to do. */
   #isBlind = false;
 
-  constructor(stage: Stage, world: World) {
+  constructor(stage: Stage, world: World, login: SecretTexts) {
     this.#stage = stage;
     this.#world = world;
-    this.#writer = new DirectWriter(() =>
-      this.#world.pods
-        .filter((pod) => this.#isBlind || isServing(pod))
-        .flatMap((pod) => pod.status?.podIP ?? []),
+    this.#writer = new DirectWriter(
+      () =>
+        this.#world.pods
+          .filter((pod) => this.#isBlind || isServing(pod))
+          .flatMap((pod) => pod.status?.podIP ?? []),
+      login,
     );
   }
 
