@@ -8,7 +8,7 @@ import type { ScenarioContext } from "./scenario.ts";
 const PUTS_PER_TXN = 100;
 const WORKERS = 4;
 
-/** Connects to the leader's pod as `NAME-app`. This machine only reaches the pods of the test cluster. */
+/** Connects to the leader as `NAME-app`. This machine reaches only the pods of the test cluster. */
 export async function connectToLeader(
   context: ScenarioContext,
   cluster: ClusterRef,
