@@ -1,3 +1,4 @@
+import type { AuthMode } from "../state-machine/kv/commands/auth-change.ts";
 import type { StoreIdentity } from "../storage/types.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { checkInteger } from "../grpc/rpc.ts";
@@ -26,6 +27,12 @@ export interface IdentityRequest {
   readonly clusterId: string;
   readonly nodeId: number;
   readonly storeId: string;
+}
+
+export interface FoundingRequest extends IdentityRequest {
+  readonly peerAddress: string;
+  /** The least strict authentication mode to begin with. Null leaves the choice to the node. */
+  readonly authMode: AuthMode | null;
 }
 
 /**

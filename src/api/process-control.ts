@@ -6,7 +6,7 @@ import type { AuthState } from "../state-machine/kv/auth/auth-state.ts";
 import type { AccessChoices } from "../state-machine/kv/auth/restored-access.ts";
 import type { StoreIdentity } from "../storage/types.ts";
 import type { NodeTlsStatus } from "../tls/node-tls.ts";
-import type { IdentityRequest, RecoveryRequest } from "./identity-request.ts";
+import type { FoundingRequest, IdentityRequest, RecoveryRequest } from "./identity-request.ts";
 import type { MemberSettings } from "./member-settings.ts";
 
 /** Whether this node should receive client traffic. */
@@ -122,7 +122,7 @@ export interface ProcessControl {
   configure(settings: MemberSettings): Promise<void>;
   /** Stores the access with which a cluster begins on the restored volume `storeId`. */
   carryAccess?(storeId: string, access: CarriedAccess): Promise<void>;
-  bootstrap(request: IdentityRequest & { readonly peerAddress: string }): Promise<void>;
+  bootstrap(request: FoundingRequest): Promise<void>;
   join(request: IdentityRequest): Promise<void>;
   /**
    * Makes this member the only member of a new cluster, then restarts the process. The call is

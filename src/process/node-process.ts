@@ -23,16 +23,18 @@ import type {
 import { AssignedNode } from "./assigned-node.ts";
 import {
   checkVolume,
+  type FoundingRequest,
   type IdentityRequest,
   type RecoveryRequest,
   needsIdentity,
 } from "../api/identity-request.ts";
 import { removeAccessFile } from "./identity/carried-access.ts";
+import { ClientAccess } from "./identity/client-access.ts";
 import { CLIENTS_BARRED, ClientBar } from "./identity/client-bar.ts";
 import { askStoreId, whyCopied } from "./identity/copied-volume.ts";
 import { handOverLeadership } from "./hand-over.ts";
-import { checkSameOrigin, type IdentityStep, lastTermOf } from "./identity/identity-checks.ts";
-import { RestoredStart } from "./identity/restored-start.ts";
+import { checkSameOrigin, lastTermOf } from "./identity/identity-checks.ts";
+import { type Beginning, RestoredStart } from "./identity/restored-start.ts";
 import { corruptionIn, endedRepairWait, forOnlyVoter } from "./integrity/damage-report.ts";
 import type { Integrity } from "./integrity/integrity.ts";
 import { whyPlanAgain } from "./memory/memory-plan.ts";
@@ -40,7 +42,7 @@ import { newClusterState } from "./identity/new-cluster.ts";
 import type { NodeProcessOptions } from "./options.ts";
 import type { Ports } from "./ports/ports.ts";
 import { introductionOf, type ListeningAddresses } from "./ports/listening-addresses.ts";
-import { type ProcessOutcome, failedOutcome } from "./process-outcome.ts";
+import { type ProcessOutcome, failedOutcome, unansweredOutcome } from "./process-outcome.ts";
 import {
   type Ending,
   isEnding,
@@ -109,6 +111,7 @@ export class NodeProcess implements ProcessControl {
   /** Settles when the most recent opening or closing of the client port is complete. */
   #admission: Promise<void> = Promise.resolve();
   readonly #anonymousCalls = new AnonymousCalls();
+  readonly #clients: ClientAccess;
   readonly #settings: OwnerSettings;
   readonly #bar: ClientBar;
   readonly #restored: RestoredStart;
@@ -135,6 +138,8 @@ export class NodeProcess implements ProcessControl {
       condition: () => this.#condition(),
     });
     this.tls = createTls(options, { ...dependencies, assigned: () => this.#assigned });
+    const memberAuth = dependencies.kind.createMemberAuth(options, dependencies);
+    this.#clients = new ClientAccess({ memberAuth });
     const registry = new Registry();
     this.#nodeMetrics = new NodeMetrics({ registry, clock: dependencies.clock });
     this.#transportMetrics = new TransportMetrics({ registry });
@@ -163,6 +168,7 @@ export class NodeProcess implements ProcessControl {
       diskTime: this.#nodeMetrics.diskTime,
       integrity: this.#integrity,
       anonymousCalls: this.#anonymousCalls,
+      memberAuth,
       readiness: this.#readiness,
       withdrawnNode: () => this.#withdrawnNode(),
       hasDiverged: () => this.#divergence() !== null,
@@ -277,10 +283,7 @@ export class NodeProcess implements ProcessControl {
   async carryAccess(storeId: string, access: CarriedAccess): Promise<void> {
     await this.#serially(async () => {
       checkVolume(this.#storage.identity(), storeId);
-      if (this.#restored.carrier === null) {
-        throw new RpcError(RPC_CODE.FAILED_PRECONDITION, "a cluster has begun on this volume");
-      }
-      await this.#restored.carrier.carry(access);
+      await this.#restored.carry(access);
     });
   }
 
@@ -324,13 +327,17 @@ export class NodeProcess implements ProcessControl {
     }
   }
 
-  async bootstrap(request: IdentityRequest & { readonly peerAddress: string }): Promise<void> {
+  async bootstrap(request: FoundingRequest): Promise<void> {
     const initial = newClusterState(request, this.#dependencies.kind.baseFormatVersion);
-    await this.#assign(request, { name: "bootstrap", initial });
+    await this.#assign(request, {
+      name: "bootstrap",
+      initial,
+      authMode: request.authMode ?? "Off",
+    });
   }
 
   async join(request: IdentityRequest): Promise<void> {
-    await this.#assign(request, { name: "join", initial: null });
+    await this.#assign(request, { name: "join", initial: null, authMode: "Off" });
   }
 
   /** Begins a cluster together with other members, which must be given the same initial state. */
@@ -338,7 +345,7 @@ export class NodeProcess implements ProcessControl {
     request: IdentityRequest,
     initial: NonNullable<IdentityAssignment["initial"]>,
   ): Promise<void> {
-    await this.#assign(request, { name: "bootstrap", initial });
+    await this.#assign(request, { name: "bootstrap", initial, authMode: "Off" });
   }
 
   /**
@@ -482,15 +489,7 @@ export class NodeProcess implements ProcessControl {
       this.#settle({ kind: "restarting" });
       return;
     }
-    this.#settle(
-      isDrained
-        ? { kind: "stopped" }
-        : {
-            kind: "failed",
-            reason: "unanswered",
-            message: `stopped with requests unanswered after the ${this.#options.shutdownGraceMs} ms of --shutdown-grace-ms`,
-          },
-    );
+    this.#settle(isDrained ? { kind: "stopped" } : unansweredOutcome(this.#options));
   }
 
   #followIntegrity(): void {
@@ -554,10 +553,7 @@ export class NodeProcess implements ProcessControl {
     return this.#assigned;
   }
 
-  async #assign(
-    request: IdentityRequest,
-    step: { readonly name: IdentityStep; readonly initial: IdentityAssignment["initial"] },
-  ): Promise<void> {
+  async #assign(request: IdentityRequest, step: Beginning): Promise<void> {
     await this.#serially(async () => await this.#assignNow(request, step));
   }
 
@@ -568,10 +564,7 @@ export class NodeProcess implements ProcessControl {
     await queued;
   }
 
-  async #assignNow(
-    request: IdentityRequest,
-    step: { readonly name: IdentityStep; readonly initial: IdentityAssignment["initial"] },
-  ): Promise<void> {
+  async #assignNow(request: IdentityRequest, step: Beginning): Promise<void> {
     const { crashPoint, logger } = this.#dependencies;
     if (isEnding(this.#state)) {
       throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
@@ -579,6 +572,7 @@ export class NodeProcess implements ProcessControl {
     if (needsIdentity(this.#storage.identity(), request)) {
       const { clusterId, nodeId } = request;
       const initial = this.#restored.begin(step);
+      await this.#clients.require(step.authMode);
       crashPoint(`before-${step.name}`);
       try {
         if (step.name === "bootstrap") {
@@ -720,6 +714,8 @@ export class NodeProcess implements ProcessControl {
       canServe &&
       !this.#bar.isBarred &&
       this.#assigned?.node.isMember() === true &&
+      // The first snapshot makes a node a member on disk shortly before its users are loaded.
+      (this.#kv()?.appliedIndex() !== 0 || this.#storage.isStateMissing?.() === true) &&
       !this.#waitsForRecovery();
     if (isMember !== this.#areClientsAdmitted && !isEnding(this.#state)) {
       this.#areClientsAdmitted = isMember;

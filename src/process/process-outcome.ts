@@ -88,3 +88,11 @@ export function failedOutcome(error: unknown): ProcessOutcome & { readonly kind:
     message: describeExhaustion(error) ?? sentenceOf(error),
   };
 }
+
+export function unansweredOutcome(options: { readonly shutdownGraceMs: number }): ProcessOutcome {
+  return {
+    kind: "failed",
+    reason: "unanswered",
+    message: `stopped with requests unanswered after the ${options.shutdownGraceMs} ms of --shutdown-grace-ms`,
+  };
+}

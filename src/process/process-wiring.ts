@@ -9,6 +9,7 @@ import type { AdminTokens } from "../api/admin-token.ts";
 import { reportedMeters } from "../api/tenants/user-metrics.ts";
 import type { AnonymousCalls } from "../api/auth/auth-status.ts";
 import { createLogins, memberRevocations, revocationsOf } from "../api/auth/callers.ts";
+import type { MemberAuth } from "../api/auth/member-auth.ts";
 import { createEtcdRegistry } from "../api/gateway/etcd-metrics.ts";
 import { createGateway } from "../api/gateway/gateway.ts";
 import { createPipelines } from "../api/pipeline/pipelines.ts";
@@ -98,6 +99,7 @@ interface PortParts extends ProcessParts {
   readonly diskTime: Tracing["diskTime"];
   readonly integrity: Integrity;
   readonly anonymousCalls: AnonymousCalls;
+  readonly memberAuth: MemberAuth | undefined;
   readonly readiness: Pick<Readiness, "check">;
   /**
    * Returns a node that was taken out of service, so that its data can still be read.
@@ -182,7 +184,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
   const meters = reportedMeters({ registry, fairness, machine: kv });
   const activity = new Activity({ clock, meters, hubs: watchHubs });
   const { retiredTokens, ...logins } = createLogins({ ...parts, running: () => running().served });
-  const memberAuth = parts.kind.createMemberAuth(options, parts);
+  const { memberAuth } = parts;
   const host: ServiceEnvironment = {
     memberAuth,
     running: () => running().served,

@@ -70,7 +70,7 @@ export interface IdentityAssignment {
   readonly initial: {
     readonly metadata: SnapshotMetadata;
     readonly memberBook: MemberBook;
-    /** Changes to the rows of a restored volume, which take effect together with the identity. */
+    /** Changes to the rows of the volume, which take effect together with the identity. */
     readonly rows?: { readonly writes: readonly KeyValueWrite[]; readonly formatVersion: number };
   } | null;
 }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { freeAddress } from "./free-port.ts";
 import {
   putKey,
+  type Founding,
   RaftNodeProcess,
   range,
   STEADY_TIMERS,
@@ -22,8 +23,7 @@ const CLUSTER_ID = "test";
  */
 export const USUAL_ELECTIONS: readonly string[] = ["--election-ticks=50", "--heartbeat-ticks=5"];
 
-export interface RaftClusterOptions {
-  readonly clusterId?: string;
+export interface RaftClusterOptions extends Founding {
   readonly tickMs?: number;
   /** The number of voters that `bootstrap` starts. The default is 1. */
   readonly size?: number;
@@ -83,7 +83,7 @@ export class RaftCluster {
     const cluster = new RaftCluster(await createTempFolder("raft-cluster-"), options);
     try {
       const node = await cluster.start(1);
-      if (!(await node.bootstrap({ clusterId: options.clusterId ?? CLUSTER_ID }))) {
+      if (!(await node.bootstrap({ clusterId: CLUSTER_ID, ...options }))) {
         throw new Error("Bootstrap was refused");
       }
       await cluster.leader();

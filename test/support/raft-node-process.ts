@@ -57,6 +57,12 @@ export interface RaftNodeProcessOptions {
   readonly wrapper?: readonly string[];
 }
 
+/** The fields of Bootstrap that a test may choose. */
+export interface Founding {
+  readonly clusterId?: string;
+  readonly authMode?: raft.v1.AuthMode | undefined;
+}
+
 export interface Exit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
@@ -309,19 +315,20 @@ export class RaftNodeProcess {
   }
 
   /** False if it was refused or the process died meanwhile. */
-  async bootstrap(options: { readonly clusterId?: string } = {}): Promise<boolean> {
+  async bootstrap(options: Founding = {}): Promise<boolean> {
     const { storeId } = await this.status();
     const request = raft.v1.BootstrapRequest.encode({
       clusterId: options.clusterId ?? "test",
       nodeId: 1,
       storeId,
       peerAddress: this.#peerAddress,
+      authMode: options.authMode ?? null,
     }).finish();
     return (await this.admin("Bootstrap", request, () => true)) ?? false;
   }
 
   /** Makes a node without a cluster the only member of a new one, and waits until it is ready. */
-  async lead(options: { readonly clusterId?: string } = {}): Promise<void> {
+  async lead(options: Founding = {}): Promise<void> {
     if ((await this.status()).clusterId === "" && !(await this.bootstrap(options))) {
       throw new Error(`Bootstrap was refused:\n${this.logTail}`);
     }

@@ -102,17 +102,23 @@ function withoutNeedOfRoot(change: AuthChange, state: AuthState): AuthChange | M
     : change;
 }
 
-/** @throws RpcError INVALID_ARGUMENT */
-function toChange(request: raft.v1.SetAuthModeRequest): AuthChange {
-  if (request.mode === v1.AuthMode.AUTH_MODE_UNSPECIFIED) {
-    return { type: "releaseMode" };
-  }
-  const mode = AUTH_MODES.find((name) => MODES[name] === request.mode);
-  if (mode === undefined) {
+/** Returns null if the field is not set. @throws RpcError INVALID_ARGUMENT */
+export function checkAuthMode(field: string, value: raft.v1.AuthMode): AuthMode | null {
+  const mode = AUTH_MODES.find((name) => MODES[name] === value) ?? null;
+  if (mode === null && value !== v1.AuthMode.AUTH_MODE_UNSPECIFIED) {
     throw new RpcError(
       RPC_CODE.INVALID_ARGUMENT,
-      `mode must be AUTH_MODE_OFF, AUTH_MODE_ALLOW, AUTH_MODE_REQUIRE or not set, found ${String(request.mode)}`,
+      `${field} must be AUTH_MODE_OFF, AUTH_MODE_ALLOW, AUTH_MODE_REQUIRE or not set, found ${String(value)}`,
     );
+  }
+  return mode;
+}
+
+/** @throws RpcError INVALID_ARGUMENT */
+function toChange(request: raft.v1.SetAuthModeRequest): AuthChange {
+  const mode = checkAuthMode("mode", request.mode);
+  if (mode === null) {
+    return { type: "releaseMode" };
   }
   if (request.command === "") {
     throw new RpcError(

@@ -1,7 +1,12 @@
 import { ADMIN } from "../../gen/methods.ts";
 import { raft } from "../../gen/proto.js";
 import type { NodeStatus } from "../../node.ts";
-import { setAuthModeMethod, toAuthStatus, toMemberAuthStatus } from "../auth/auth-mode.ts";
+import {
+  checkAuthMode,
+  setAuthModeMethod,
+  toAuthStatus,
+  toMemberAuthStatus,
+} from "../auth/auth-mode.ts";
 import type { MemberAuth } from "../auth/member-auth.ts";
 import { createAccessMethods, toAccessFields } from "../admin/access-methods.ts";
 import { compactLogMethod } from "../admin/compact-log.ts";
@@ -101,7 +106,8 @@ export function createAdminService(
         "peer_address is missing, and this node was started without --advertise-peer-address",
       );
     }
-    await control.bootstrap({ ...identity, peerAddress: checkPeerAddress(address) });
+    const authMode = checkAuthMode("auth_mode", request.authMode);
+    await control.bootstrap({ ...identity, peerAddress: checkPeerAddress(address), authMode });
     return {};
   };
   const join = async (request: raft.v1.JoinRequest): Promise<object> => {

@@ -10,6 +10,7 @@ import {
   formatVersionOfAccess,
   restoredAccess,
 } from "../../state-machine/kv/auth/restored-access.ts";
+import type { AuthMode } from "../../state-machine/kv/commands/auth-change.ts";
 import { storedRevision } from "../../state-machine/kv/rows/stored-state.ts";
 import type { IdentityAssignment, Storage } from "../../storage/types.ts";
 import { writeDurably } from "../../utils/durable-file.ts";
@@ -52,7 +53,7 @@ export class AccessCarrier {
   readonly #storage: Pick<Storage, "stateView">;
   readonly #file: AccessFile;
   #status: CarriedAccessStatus = { carried: null, differences: [] };
-  #rows: Rows | null = null;
+  #access: AuthState | null = null;
 
   constructor(dependencies: { storage: Pick<Storage, "stateView">; file: AccessFile }) {
     this.#storage = dependencies.storage;
@@ -63,9 +64,22 @@ export class AccessCarrier {
     return this.#status;
   }
 
-  /** The changes to the rows of the backup, or null if no access has been carried. */
-  get rows(): Rows | null {
-    return this.#rows;
+  /**
+   * Returns the changes to the volume's rows with which a cluster begins: the carried access, if
+   * there is any, and an authentication mode that is at least `floor`. The volume may be empty.
+   */
+  rowsFor(floor: AuthMode): Rows {
+    const view = this.#storage.stateView();
+    try {
+      const saved = storedAuth(view);
+      const access = (this.#access ?? saved).atLeast(floor);
+      const formatVersion = formatVersionOfAccess(access);
+      // A cluster that has never had users gets no row of them, which its first format lacks.
+      const isUnused = formatVersion === FORMAT_VERSION_FIRST && saved === AuthState.EMPTY;
+      return { writes: isUnused ? [] : [...authWrites(saved, access)], formatVersion };
+    } finally {
+      view.close();
+    }
   }
 
   /** Reads what an earlier process has received. Rejects if that is damaged. */
@@ -79,7 +93,7 @@ export class AccessCarrier {
       throw new Error(`the file ${FILE} on the restored volume is damaged`);
     }
     const access: CarriedAccess = JSON.parse(json);
-    [this.#status, this.#rows] = this.#merge(access);
+    [this.#status, this.#access] = this.#merge(access);
   }
 
   /** Stores the access, unless it is older than what was stored. Calls must not overlap. */
@@ -88,23 +102,17 @@ export class AccessCarrier {
       const merged = this.#merge(access);
       const json = JSON.stringify(access);
       await this.#file.write(`${hash("sha256", json)}\n${json}`);
-      [this.#status, this.#rows] = merged;
+      [this.#status, this.#access] = merged;
     }
   }
 
-  #merge({ text, ...carried }: CarriedAccess): [CarriedAccessStatus, Rows] {
+  #merge({ text, ...carried }: CarriedAccess): [CarriedAccessStatus, AuthState] {
     const view = this.#storage.stateView();
     try {
       const [saved, revision] = [storedAuth(view), storedRevision(view)];
       const sources = { ...carried.choices, saved, revision, present: authFromText(text) };
       const restored = restoredAccess(sources);
-      const formatVersion = formatVersionOfAccess(restored);
-      // A cluster that has never had users gets no row of them, which its first format lacks.
-      const isUnused = formatVersion === FORMAT_VERSION_FIRST && saved === AuthState.EMPTY;
-      return [
-        { carried, differences: accessDifferences(sources, restored) },
-        { writes: isUnused ? [] : [...authWrites(saved, restored)], formatVersion },
-      ];
+      return [{ carried, differences: accessDifferences(sources, restored) }, restored];
     } finally {
       view.close();
     }

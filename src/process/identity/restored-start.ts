@@ -1,4 +1,6 @@
+import type { CarriedAccess } from "../../api/process-control.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import type { AuthMode } from "../../state-machine/kv/commands/auth-change.ts";
 import type { StateStore } from "../../state-machine/types.ts";
 import type { IdentityAssignment, Storage } from "../../storage/types.ts";
 import type { Logger } from "../../utils/logger.ts";
@@ -8,6 +10,13 @@ import { type IdentityStep, whyNotStartRestored } from "./identity-checks.ts";
 import { readRestoredMachine, type RestoredMachine } from "./restored-machine.ts";
 
 type Initial = IdentityAssignment["initial"];
+
+export interface Beginning {
+  readonly name: IdentityStep;
+  readonly initial: Initial;
+  /** The least strict authentication mode with which a new cluster may begin. */
+  readonly authMode: AuthMode;
+}
 
 /** The status has to stay small, whatever a state machine throws. */
 const REFUSAL_LENGTH_MAX = 1000;
@@ -74,6 +83,14 @@ export class RestoredStart {
     return isWaiting && this.#kind.carriesAccess ? this.#carrier : null;
   }
 
+  /** @throws RpcError FAILED_PRECONDITION unless the volume waits for a cluster to begin. */
+  async carry(access: CarriedAccess): Promise<void> {
+    if (this.carrier === null) {
+      throw new RpcError(RPC_CODE.FAILED_PRECONDITION, "a cluster has begun on this volume");
+    }
+    await this.carrier.carry(access);
+  }
+
   /** Tries the state machine on a restored volume, and changes nothing. It never rejects. */
   async check(): Promise<void> {
     if (!this.#isChecking) {
@@ -99,22 +116,20 @@ export class RestoredStart {
    *
    * @throws RpcError FAILED_PRECONDITION if the volume was restored and must not be used this way.
    */
-  begin(step: { readonly name: IdentityStep; readonly initial: Initial }): Initial {
-    const { name, initial } = step;
-    if (this.#storage.isFilled?.() !== true) {
-      return initial;
-    }
+  begin({ name, initial, authMode }: Beginning): Initial {
+    const isFilled = this.#storage.isFilled?.() === true;
     const voters = initial?.metadata.confState.voters.length ?? 0;
-    const refusal = whyNotStartRestored(name, {
-      misfit: this.#refusal,
-      isShared: this.#restored !== null && voters > 1,
-    });
+    const facts = { misfit: this.#refusal, isShared: this.#restored !== null && voters > 1 };
+    const refusal = isFilled ? whyNotStartRestored(name, facts) : null;
     if (refusal !== null) {
       throw new RpcError(RPC_CODE.FAILED_PRECONDITION, refusal);
     }
+    if (initial !== null && this.#kind.carriesAccess) {
+      // These rows are in no log entry. Later members get them with their first snapshot.
+      return { ...initial, rows: this.#carrier.rowsFor(authMode) };
+    }
     if (initial === null || this.#restored === null) {
-      const { rows } = this.#carrier;
-      return initial === null || rows === null ? initial : { ...initial, rows };
+      return initial;
     }
     const { index } = this.#restored;
     return {

@@ -3,7 +3,12 @@ import { assertNever } from "../../../utils/assert.ts";
 import type { Caller, Tenant } from "../../../model/caller.ts";
 import { firstIndex } from "../../../utils/first-index.ts";
 import type { ProposalRefusal } from "../../types.ts";
-import type { AuthChange, AuthMode, Permission } from "../commands/auth-change.ts";
+import {
+  type AuthChange,
+  type AuthMode,
+  isStricter,
+  type Permission,
+} from "../commands/auth-change.ts";
 import {
   isManagedChange,
   type ManagedChange,
@@ -174,6 +179,11 @@ export class AuthState {
 
   get mode(): AuthMode {
     return this.settings.mode;
+  }
+
+  /** Raises the mode to `floor` unless it is that strict already. It needs no user root. */
+  atLeast(floor: AuthMode): AuthState {
+    return isStricter(floor, this.mode) ? this.#withMode(floor, this.settings.command) : this;
   }
 
   gateOf(keyspace: string): Gate {

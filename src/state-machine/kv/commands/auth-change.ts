@@ -13,6 +13,10 @@ import { fromByteString, toByteString, undecodable } from "../../bytes.ts";
 export type AuthMode = "Off" | "Allow" | "Require";
 export const AUTH_MODES: readonly AuthMode[] = ["Off", "Allow", "Require"];
 
+export function isStricter(mode: AuthMode, other: AuthMode): boolean {
+  return AUTH_MODES.indexOf(mode) > AUTH_MODES.indexOf(other);
+}
+
 export type PermissionType = "read" | "write" | "readwrite";
 /** The permission types, indexed by their numbers in etcd's API. */
 export const PERMISSION_TYPES: readonly PermissionType[] = ["read", "write", "readwrite"];

@@ -303,7 +303,7 @@ export class NodeControl implements ProcessControl {
         this.#checks.restore.bootstrapping(this.#life);
         this.#checks.inPlace.bootstrapping(this.#life, clusterId);
       }
-      const { rows } = this.#carrier;
+      const rows = this.#carrier.status.carried && this.#carrier.rowsFor("Off");
       await this.#life.assign({
         clusterId,
         nodeId,

@@ -71,7 +71,7 @@ export class Backup {
     }
     old.cluster.downUntilMs = Number.POSITIVE_INFINITY;
     await old.cluster.serially(carry);
-    volume.store.inner.commit({ writes: carrier.rows?.writes ?? [] }, volume.index);
+    volume.store.inner.commit({ writes: carrier.rowsFor("Off").writes }, volume.index);
     return new Member(this.#world, { volume, replaces: old });
   }
 

@@ -305,7 +305,7 @@ describe("admin Bootstrap", () => {
 
     await callUnary(service, "Bootstrap", BootstrapRequest.encode(GOOD).finish());
 
-    expect(calls).toEqual([{ bootstrap: GOOD }]);
+    expect(calls).toEqual([{ bootstrap: { ...GOOD, authMode: null } }]);
   });
 
   it("falls back on the advertised address", async () => {
@@ -317,7 +317,7 @@ describe("admin Bootstrap", () => {
       BootstrapRequest.encode({ ...GOOD, peerAddress: "" }).finish(),
     );
 
-    expect(calls).toEqual([{ bootstrap: { ...GOOD, peerAddress: "me:1" } }]);
+    expect(calls).toEqual([{ bootstrap: { ...GOOD, peerAddress: "me:1", authMode: null } }]);
   });
 
   it.each([
@@ -329,6 +329,7 @@ describe("admin Bootstrap", () => {
     [{ nodeId: 0 }, "node_id"],
     [{ nodeId: 2 ** 53 }, "node_id"],
     [{ storeId: "" }, "store_id"],
+    [{ authMode: 9 }, "auth_mode"],
     [{ peerAddress: "" }, "peer_address"],
     [{ peerAddress: "host" }, "peer_address"],
     [{ peerAddress: "host:0" }, "peer_address"],
