@@ -1,7 +1,10 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import type { ChannelSecurity } from "../grpc/unary-client.ts";
 import { createClientContext, type GivenPem } from "../tls/client-context.ts";
 import { CertificateError } from "../tls/pem.ts";
 import { parseHostPort } from "../utils/host-port.ts";
+import { errorText } from "../utils/thrown.ts";
 import { checkInteger, checkTimeout, show } from "./check-input.ts";
 import { MemberClient, type MemberClientOptions } from "./member-client.ts";
 import type { WatchingClient } from "./types.ts";
@@ -22,8 +25,12 @@ export interface ConnectTls {
 }
 
 export interface ConnectOptions {
-  /** The TLS settings. Without them, the client connects in plaintext. */
-  readonly tls?: ConnectTls | undefined;
+  /**
+   * The TLS settings, or the path of a folder with `ca.crt`, `tls.crt` and `tls.key`, such as a
+   * mounted Secret. The folder is read for each new connection, so a renewed certificate needs no
+   * restart. Without this option, the client connects in plaintext.
+   */
+  readonly tls?: ConnectTls | string | undefined;
   /** The cluster's admin token. The state machine then sees the caller `root`. */
   readonly token?: string | undefined;
   /** How long a request may take, including all retries. Default: 10,000. */
@@ -70,7 +77,8 @@ export function checkConnectOptions(
   checkTimeout(timeoutMs);
   checkInteger("inFlightMax", inFlightMax, 100_000);
   checkInteger("pendingBytesMax", pendingBytesMax, Number.MAX_SAFE_INTEGER);
-  const security = tls === undefined ? null : toSecurity(tls);
+  const security =
+    tls === undefined ? null : typeof tls === "string" ? followFolder(tls) : toSecurity(tls);
   // A token is usually read from a file, which may end with a line break.
   const token = options.token?.trim();
   if (token !== undefined && !/^[!-~]+$/.test(token)) {
@@ -102,6 +110,24 @@ function checkEndpoints(endpoints: unknown, { tls }: ConnectOptions): readonly s
   });
 }
 
+/** Reads the folder at once too, so that a wrong path fails when the client is created. */
+function followFolder(folder: string): ChannelSecurity {
+  const file = (name: string): GivenPem => {
+    const path = join(folder, name);
+    try {
+      return { name: path, bytes: readFileSync(path) };
+    } catch (error) {
+      throw new TypeError(
+        `tls must be a folder with ca.crt, tls.crt and tls.key, found ${show(folder)}: ${errorText(error)}`,
+        { cause: error },
+      );
+    }
+  };
+  const read = (): ChannelSecurity =>
+    securityOf({ ca: file("ca.crt"), own: { cert: file("tls.crt"), key: file("tls.key") } });
+  return { ...read(), mayBeOutdated: true, renew: async () => read() };
+}
+
 function toSecurity({ ca, cert, key }: ConnectTls): ChannelSecurity {
   if ((cert === undefined) !== (key === undefined)) {
     throw new TypeError(cert === undefined ? "tls.key needs tls.cert" : "tls.cert needs tls.key");
@@ -110,15 +136,18 @@ function toSecurity({ ca, cert, key }: ConnectTls): ChannelSecurity {
     name,
     bytes: typeof value === "string" ? Buffer.from(value) : value,
   });
+  return securityOf({
+    ca: ca === undefined ? undefined : given("tls.ca", ca),
+    own:
+      cert === undefined || key === undefined
+        ? undefined
+        : { cert: given("tls.cert", cert), key: given("tls.key", key) },
+  });
+}
+
+function securityOf(files: Parameters<typeof createClientContext>[0]): ChannelSecurity {
   try {
-    const secureContext = createClientContext({
-      ca: ca === undefined ? undefined : given("tls.ca", ca),
-      own:
-        cert === undefined || key === undefined
-          ? undefined
-          : { cert: given("tls.cert", cert), key: given("tls.key", key) },
-    });
-    return { secureContext };
+    return { secureContext: createClientContext(files) };
   } catch (error) {
     throw error instanceof CertificateError
       ? new TypeError(error.message, { cause: error })

@@ -9,13 +9,18 @@ type ConnectorFactory = ChannelCredentials["_createSecureConnector"];
 export class RenewingCredentials extends ChannelCredentials {
   readonly #first: ChannelCredentials;
   readonly #renew: () => Promise<ChannelCredentials>;
-  #hasConnected = false;
+  #mayBeOutdated: boolean;
 
   /** If `renew` rejects, that attempt to connect fails. */
-  constructor(first: ChannelCredentials, renew: () => Promise<ChannelCredentials>) {
+  constructor(
+    first: ChannelCredentials,
+    renew: () => Promise<ChannelCredentials>,
+    mayBeOutdated = false,
+  ) {
     super();
     this.#first = first;
     this.#renew = renew;
+    this.#mayBeOutdated = mayBeOutdated;
   }
 
   override _isSecure(): boolean {
@@ -34,13 +39,13 @@ export class RenewingCredentials extends ChannelCredentials {
     return {
       // The lookup must end before the socket exists, which has no error listener before `connect`.
       waitForReady: async () => {
-        if (this.#hasConnected) {
+        if (this.#mayBeOutdated) {
           connector = (await this.#renew())._createSecureConnector(...target);
         }
       },
       connect: async (socket) => {
         const result = await connector.connect(socket);
-        this.#hasConnected = true;
+        this.#mayBeOutdated = true;
         return result;
       },
       getCallCredentials: () => first.getCallCredentials(),

@@ -56,6 +56,8 @@ export interface ChannelSecurity {
   readonly isVerified?: boolean;
   /** Returns the settings for a channel that reconnects. By default it keeps these. */
   readonly renew?: () => Promise<ChannelSecurity>;
+  /** If true, these settings may be outdated, so a channel's first connection uses `renew` too. */
+  readonly mayBeOutdated?: boolean;
 }
 
 /** Caches channel credentials for each TLS setting and host, so that connections can be shared. */
@@ -115,7 +117,11 @@ export function openChannel(
   const own =
     renew === undefined
       ? first
-      : new RenewingCredentials(first, async () => credentialsOf(await renew(), host));
+      : new RenewingCredentials(
+          first,
+          async () => credentialsOf(await renew(), host),
+          security?.mayBeOutdated,
+        );
   const target = options.scheme === undefined ? address : `${options.scheme}:${address}`;
   return new Client(target, traffic?.observe(own) ?? own, {
     ...(security === null ? {} : { "grpc.ssl_target_name_override": serverName ?? "localhost" }),

@@ -1,3 +1,6 @@
+import { rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { ServerCredentials } from "@grpc/grpc-js";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { REFUSAL_TRAILER } from "../../../src/api/status.ts";
 import type { RaftClientError } from "../../../src/client/client-error.ts";
@@ -8,6 +11,8 @@ import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
 import { createDeferred } from "../../../src/utils/deferred.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freeAddress } from "../../support/free-port.ts";
+import { TestCa } from "../../support/test-certificates.ts";
+import { createTestFolder } from "../../support/test-folder.ts";
 import { type FakeAnswers, notDone, serveMember } from "./fake-member.ts";
 
 function open(endpoints: readonly string[], options: ConnectOptions = {}): RaftClient {
@@ -38,6 +43,10 @@ describe("connect", () => {
       () => connect(["a:1"], { inFlightMax: 1.5 }),
       "inFlightMax must be an integer from 1 to 100000, found 1.5",
     ],
+    [
+      () => connect(["a:1"], { tls: "/no/such" }),
+      'tls must be a folder with ca.crt, tls.crt and tls.key, found "/no/such": ENOENT',
+    ],
     [() => connect(["a:1"], { tls: { cert: "x" } }), "tls.cert needs tls.key"],
     [
       () => connect(["a:1"], { tls: { ca: "x", cert: "x", key: "x" } }),
@@ -45,6 +54,30 @@ describe("connect", () => {
     ],
   ])("refuses a wrong argument: %s", (call, message) => {
     expect(call).toThrow(message);
+  });
+
+  it("reads a folder of certificates again when it connects, and outlasts a missing file", async () => {
+    const [earlier, present] = [await TestCa.create("earlier"), await TestCa.create("present")];
+    const own = await present.issue();
+    const pair = { cert_chain: Buffer.from(own.certificate), private_key: Buffer.from(own.key) };
+    const credentials = ServerCredentials.createSsl(Buffer.from(present.certificate), [pair], true);
+    const folder = await createTestFolder("client-folder-");
+    const mount = async (ca: TestCa): Promise<void> => {
+      const { certificate, key } = await ca.issueTo("app");
+      await writeFile(join(folder, "ca.crt"), ca.certificate);
+      await writeFile(join(folder, "tls.crt"), certificate);
+      await writeFile(join(folder, "tls.key"), key);
+    };
+    await mount(earlier);
+    const client = open([await serveMember({}, credentials)], { tls: folder });
+
+    await rm(join(folder, "tls.key"));
+    await eventually(() =>
+      expect(client.propose("x", { timeoutMs: 100 })).rejects.toThrow(/ENOENT.*tls\.key/),
+    );
+    await mount(present);
+
+    expect(String(await client.propose("x"))).toBe("x");
   });
 
   it("says at its deadline why no member could be reached", async () => {

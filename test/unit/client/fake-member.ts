@@ -21,7 +21,10 @@ export function notDone(message: string): RpcError {
 }
 
 /** Serves `raft.v1.Client` until the test ends. Returns its address. */
-export async function serveMember(answers: FakeAnswers = {}): Promise<string> {
+export async function serveMember(
+  answers: FakeAnswers = {},
+  credentials: ServerCredentials = ServerCredentials.createInsecure(),
+): Promise<string> {
   const server = new Server();
   const { members, openSession, propose } = answers;
   const methods = [
@@ -42,7 +45,7 @@ export async function serveMember(answers: FakeAnswers = {}): Promise<string> {
     Object.fromEntries(methods.map(({ name, answer }) => [name, answer])),
   );
   const port = await new Promise<number>((resolve, reject) => {
-    server.bindAsync("127.0.0.1:0", ServerCredentials.createInsecure(), (error, bound) =>
+    server.bindAsync("127.0.0.1:0", credentials, (error, bound) =>
       error === null ? resolve(bound) : reject(error),
     );
   });
