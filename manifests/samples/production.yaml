@@ -40,6 +40,7 @@ spec:
 
   # Clients must use TLS and log in. Members use mutual TLS with each other.
   # The operator creates the CAs and renews the certificates.
+  # Because `auth` is set, the operator creates no user for all keys. The only user is the one below.
   tls:
     client: { mode: Require }
     peers: { enabled: true }

@@ -158,7 +158,8 @@ spec:
   # tls:
   #   client:
   #     # Port 2379 accepts TLS and plaintext with Allow, only TLS with Require, and only plaintext with "Off" (in quotes).
-  #     mode: Allow
+  #     # Default: the cluster keeps its mode. A new cluster gets Require, or Allow if auth.mode is "Off" or Allow.
+  #     mode: Require
   #     # Whether clients need certificates: None, Optional or Require. The CAs that sign them are in ca.crt of the Secret.
   #     certificates: None
   #     authoritySecretName: client-authorities
@@ -202,8 +203,10 @@ spec:
   #     - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
 
   # Authentication. "Off" (in quotes) turns it off. Allow checks the permissions of users but also admits anonymous clients. Require refuses those.
+  # Without `auth`, a new cluster gets a user for your application, here in the Secret full-app.
   # auth:
-  #   mode: Allow
+  #   # Default: the cluster keeps its mode, and a new cluster gets Require.
+  #   mode: Require
   #   # Users that get a certificate, here in the Secret full-user-app.
   #   certificates: [app]
   #   # Other namespaces that may create a RaftUser, as a tenant.

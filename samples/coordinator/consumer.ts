@@ -3,17 +3,12 @@
  * `node consumer.ts ENDPOINTS TOPIC GROUP NAME`. If the variable TLS_DIR is set, it names a folder
  * with ca.crt, tls.crt and tls.key.
  */
-import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ApplicationError, createClient } from "raftcluster/client";
 import type definition from "./coordinator.ts";
 
 const [endpoints = "", topic = "", group = "", consumer = ""] = process.argv.slice(2);
-const folder = process.env["TLS_DIR"];
-const read = (file: string): Buffer => readFileSync(`${folder}/${file}`);
-const tls = folder
-  ? { ca: read("ca.crt"), cert: read("tls.crt"), key: read("tls.key") }
-  : undefined;
+const tls = process.env["TLS_DIR"];
 
 const coordinator = createClient<typeof definition>(endpoints.split(","), { tls });
 await coordinator.joinGroup({ topic, group, consumer });

@@ -20,4 +20,4 @@ spec:
             - { name: TLS_DIR, value: /tls }
             - { name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
           volumeMounts: [{ name: tls, mountPath: /tls }]
-      volumes: [{ name: tls, secret: { secretName: coordinator-user-billing } }]
+      volumes: [{ name: tls, secret: { secretName: coordinator-app } }]

@@ -7,9 +7,3 @@ spec:
   image: coordinator:1
   storage:
     size: 1Gi
-  tls:
-    client: { mode: Require }
-    peers: { enabled: true }
-  auth:
-    mode: Require
-    certificates: [billing] # The operator writes it to the Secret coordinator-user-billing.

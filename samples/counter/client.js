@@ -1,7 +1,8 @@
 import { connect } from "raftcluster";
 
 const [endpoints = "127.0.0.1:2379", counter = "hits", add = "1"] = process.argv.slice(2);
-const client = connect(endpoints.split(","));
+// On Kubernetes, TLS_DIR is the folder in which the pod mounts the Secret counter-app.
+const client = connect(endpoints.split(","), { tls: process.env["TLS_DIR"] });
 
 // In a session, it counts once, even if the answer is lost and the command is sent again.
 await client.session().propose(JSON.stringify({ counter, add: Number(add) }));

@@ -11,7 +11,10 @@ async function work(/** @type {unknown} */ _job) {
 
 const [endpoints = "127.0.0.1:2379"] = process.argv.slice(2);
 /** @type {StateMachineClient<typeof import("./queue.js").default>} */
-const queue = createClient(endpoints.split(","), { timeoutMs: Infinity }); // Without a leader, it waits.
+const queue = createClient(endpoints.split(","), {
+  tls: process.env["TLS_DIR"], // On Kubernetes, the pod mounts the Secret job-queue-app there.
+  timeoutMs: Infinity, // Without a leader, the worker waits.
+});
 
 const worker = randomUUID();
 const stop = new AbortController();

@@ -19,14 +19,18 @@ export interface Reader {
 /** `folder` is that of `inManualFolder`. */
 export async function asReader(
   context: ScenarioContext,
-  { folder, suffix }: { readonly folder: string; readonly suffix: string },
+  {
+    folder,
+    suffix,
+    spec,
+  }: { readonly folder: string; readonly suffix: string; readonly spec?: object },
   read: (reader: Reader) => Promise<void>,
 ): Promise<void> {
   const namespace = await context.createNamespace(suffix);
   const demo = { namespace, name: "demo" };
   const cwd = await mkdtemp(join(folder, suffix));
   await context.step(`three members with a value, in ${namespace}`, async () => {
-    await context.kubernetes.apply(zonalCluster(context, demo, { replicas: 3 }));
+    await context.kubernetes.apply(zonalCluster(context, demo, { replicas: 3, ...spec }));
     await waitReady(context, demo, 300_000);
     await put(context, demo, GREETING);
   });

@@ -74,7 +74,7 @@ async function followPage(context: ScenarioContext, folder: string): Promise<voi
     apiVersion,
     kind: "RaftCluster",
     metadata: { name, annotations },
-    spec: { replicas: 3, suspend, tls: { client: { mode: "Require" } }, auth: { mode: "Require" } },
+    spec: { replicas: 3, suspend },
   });
   const first = await commit(home, cluster(false), user);
   await run(
@@ -96,9 +96,12 @@ async function followPage(context: ScenarioContext, folder: string): Promise<voi
   });
   await step("a cluster that disappears from Git is not pruned", async () => {
     await untilShown(context, "raft-clusters", `OutOfSync Healthy ${await commit(user)}`);
-    const secret = await secretOf(context, "app", namespace);
-    const result = await putWith(context, CLUSTER, { secret, key: "a" });
-    check(result === "OK", result);
+    // The second user is the operator's, and was never in Git.
+    for (const userName of ["app", `${name}-app`]) {
+      const secret = await secretOf(context, userName, namespace);
+      const result = await putWith(context, CLUSTER, { secret, key: "a" });
+      check(result === "OK", `${userName}: ${result}`);
+    }
   });
   await step("a suspended cluster is shown as suspended", async () => {
     const last = await commit(home, cluster(true), user);

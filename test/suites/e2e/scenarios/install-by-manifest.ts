@@ -32,11 +32,14 @@ export const INSTALL_BY_MANIFEST: Scenario = {
 
     await step("a namespace with a cluster in it, deleted without an operator", async () => {
       await kubernetes.kubectl(["delete", "namespace", stuck.namespace, "--wait=false"]);
-      await waitFor("the cluster to be deleted", 60_000, async () =>
-        (await kubernetes.raftCluster(stuck))?.metadata.deletionTimestamp === undefined
-          ? null
-          : true,
-      );
+      // `force-delete` only releases resources whose deletion has begun.
+      await waitFor("the cluster and its user to be deleted", 60_000, async () => {
+        const left = await kubernetes.list("raftclusters,raftusers", {
+          namespace: stuck.namespace,
+        });
+        const isDeleted = left.every(({ metadata }) => metadata.deletionTimestamp !== undefined);
+        return isDeleted && left.length > 0 ? true : null;
+      });
       await mustRun({
         program: process.execPath,
         args: [

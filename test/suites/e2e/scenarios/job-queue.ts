@@ -1,11 +1,13 @@
 import { clientServiceName } from "../../../../src/operator/crd/names.ts";
 import { type ClusterRef, replacePod, runInPod } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
+import { appName } from "../logins.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { followSample, unableToBuild } from "./own-state-machine.ts";
 
 const JOBS = 12;
 const WORKERS = "app=worker";
+const CALL = "raftctl call --cacert=/secret/ca.crt --cert=/secret/tls.crt --key=/secret/tls.key";
 /** Runs a worker that dies with its first line, which says that a job begins. */
 const DIE_AT_WORK = `
 const { spawn } = require("node:child_process");
@@ -30,7 +32,7 @@ export const JOB_QUEUE: Scenario = {
         const pods = await kubernetes.list("pods", { namespace, selector: WORKERS });
         return pods.length === 0 ? true : null;
       });
-      const propose = `raftctl call --endpoint "$0" add "$job"`;
+      const propose = `${CALL} --endpoint "$0" add "$job"`;
       const script = `for job in $(seq ${JOBS}); do ${propose}; done`;
       const printed = await runSample(context, cluster, ["sh", "-c", script]);
       return printed.split("\n").map((id) => String(JSON.parse(id)));
@@ -47,7 +49,7 @@ export const JOB_QUEUE: Scenario = {
     });
 
     await step("each job is done, and was ended by one worker", async () => {
-      const open = ["raftctl", "call", "open", "--endpoint"];
+      const open = [...CALL.split(" "), "open", "--endpoint"];
       await waitFor("no open job", 120_000, async () =>
         (await runSample(context, cluster, open)).includes('"items":[]') ? true : null,
       );
@@ -78,6 +80,7 @@ function runSample(
     namespace,
     name: "job-queue-client",
     image: `docker.io/library/${name}:1`,
-    command: [...command, `${clientServiceName(name)}:2379`],
+    secretName: appName({ namespace, name }),
+    command: ["env", "TLS_DIR=/secret", ...command, `${clientServiceName(name)}:2379`],
   });
 }

@@ -1,11 +1,10 @@
 import { userSecretName } from "../../../../src/operator/crd/names.ts";
 import { freePort } from "../../../support/free-port.ts";
-import { readCommands } from "../../../support/manual.ts";
 import { runInPod, waitReady } from "../clients.ts";
 import { followLosses } from "../manual-losses.ts";
 import { PAGES } from "../manual-pages.ts";
 import { asReader, GREETING, type Reader } from "../manual-reader.ts";
-import { commandsOf, forThisCluster, inManualFolder, unableToFollow } from "../manual-shell.ts";
+import { commandsOf, inManualFolder, unableToFollow } from "../manual-shell.ts";
 import { check, type Scenario } from "../scenario.ts";
 
 /** Three readers at once, because they mostly wait. Each has a cluster `demo`. */
@@ -14,12 +13,13 @@ export const MANUAL: Scenario = {
   unable: unableToFollow,
   run: (context) =>
     inManualFolder(context, async (folder) => {
-      const readers = { manual: followRoutine, security: followSecurity, lost: followLosses };
-      const results = await Promise.allSettled(
-        Object.entries(readers).map(([suffix, read]) =>
-          asReader(context, { folder, suffix }, read),
-        ),
-      );
+      // The page on security begins with an open cluster.
+      const open = { auth: { mode: "Off" } };
+      const results = await Promise.allSettled([
+        asReader(context, { folder, suffix: "manual" }, followRoutine),
+        asReader(context, { folder, suffix: "security", spec: open }, followSecurity),
+        asReader(context, { folder, suffix: "lost" }, followLosses),
+      ]);
       const failures = results.flatMap((one) => (one.status === "rejected" ? [one.reason] : []));
       check(failures.length === 0, failures.map(String).join("\n"));
     }),
@@ -39,11 +39,11 @@ async function followRoutine(reader: Reader): Promise<void> {
 async function connectFromOutside({ context, demo, run }: Reader): Promise<void> {
   const host = await run("kubectl get pod demo-0 --output=jsonpath={.status.hostIP}");
   const commands = commandsOf(context, PAGES.clients[0], demo.namespace).join("");
-  const etcdctl = "etcdctl --endpoints=https://$address --cacert=ca.crt --command-timeout=30s";
+  const files = "--cacert=ca.crt --cert=tls.crt --key=tls.key";
+  const etcdctl = `etcdctl --endpoints=https://$address ${files} --command-timeout=30s`;
   const printed = await run(
     [
       commands.replace("HOST", host.trim()),
-      String.raw`kubectl get secret demo-tls -o jsonpath='{.data.ca\.crt}' | base64 --decode >ca.crt`,
       `${etcdctl} member list | grep $address`,
       `${etcdctl} get ${GREETING.key}`,
     ].join("\n"),
@@ -51,18 +51,10 @@ async function connectFromOutside({ context, demo, run }: Reader): Promise<void>
   check(printed.endsWith(`${GREETING.value}\n`), `a client outside got ${printed}`);
 }
 
-/** The sections without a number come last on the page, but are followed right after step 1. */
-function securityCommands(): string {
-  const blocks = readCommands(PAGES.security[0], "kubernetes");
-  const under = (pattern: RegExp): readonly string[] =>
-    blocks.filter(({ heading }) => pattern.test(heading)).map(({ text }) => text);
-  return [...under(/^1\./), ...under(/^\D/), ...under(/^[2-9]\./)].join("");
-}
-
 async function followSecurity({ context, demo, run }: Reader): Promise<void> {
   const [page] = PAGES.security;
   await context.step(page, async () => {
-    const commands = forThisCluster(context, securityCommands(), demo.namespace);
+    const commands = commandsOf(context, page, demo.namespace).join("");
     // A port-forward that outlives a failed command would keep the shell's output open.
     const endForward = "trap 'kill $(jobs -p) || true' EXIT\n";
     await run(endForward + commands.replaceAll("12379", String(await freePort())));

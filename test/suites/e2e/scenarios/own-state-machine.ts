@@ -16,7 +16,7 @@ export async function followSample(context: ScenarioContext, name: string): Prom
   const { kubernetes, testCluster, images, step, root } = context;
   check(testCluster !== null, "there is no test cluster to build an image for");
   const namespace = await context.createNamespace(name);
-  // The restricted standard refuses the pods of a plain `kubectl create deployment`.
+  // The restricted standard refuses the samples' plain pods.
   const standard = "pod-security.kubernetes.io/enforce-";
   await kubernetes.kubectl(["label", "namespace", namespace, standard]);
   await step("the sample's image built FROM ours", () =>

@@ -1,6 +1,7 @@
 import { dirname } from "node:path";
-import { raftCluster, waitReady } from "../clients.ts";
+import { patchSpec, raftCluster, untilCluster, waitReady } from "../clients.ts";
 import { clusterProgram } from "../control-plane.ts";
+import { conditionOf, isReady } from "../kubernetes.ts";
 import { PAGES } from "../manual-pages.ts";
 import { answering, commandsOf } from "../manual-shell.ts";
 import { check, type Scenario } from "../scenario.ts";
@@ -30,8 +31,16 @@ export const USERS_BY_ETCDCTL: Scenario = {
     testCluster === null ? "it needs the test cluster's etcdctl" : null,
   run: async (context) => {
     const cluster = { namespace: await context.createNamespace("etcdctl"), name: "plain" };
-    await context.kubernetes.apply(raftCluster(cluster, { replicas: 1 }));
+    await context.kubernetes.apply(raftCluster(cluster, { auth: { mode: "Off" } }));
     await waitReady(context, cluster, READY_MAX_MS);
+    // `etcdctl auth enable` needs an open cluster whose mode the operator does not manage.
+    await patchSpec(context, cluster, { auth: { mode: null } });
+    await untilCluster(
+      context,
+      cluster,
+      "the operator to give up the mode",
+      (seen) => isReady(seen) && conditionOf(seen, "Authenticated")?.reason === "UsersNotChecked",
+    );
     const proxy = await proxyTo(context, cluster, 0);
     try {
       const script = [
