@@ -1,8 +1,7 @@
 import { ListObjectsV2Command, PutObjectCommand } from "@aws-sdk/client-s3";
 import type { ArchiveStatus } from "../../../src/operator/crd/api-types.ts";
-import { archiveName, CLIENT_PORT } from "../../../src/operator/crd/names.ts";
+import { archiveName } from "../../../src/operator/crd/names.ts";
 import { valueAt } from "../../../src/utils/json.ts";
-import { SecretClient } from "../../support/secret-client.ts";
 import { SteadyLoad } from "../e2e/steady-load.ts";
 import { S3Server } from "../../support/s3-server.ts";
 import { poll } from "../../support/poll.ts";
@@ -70,7 +69,7 @@ export function faultsOfArchive(operator: WatchedOperator, s3Program: string): F
       controllers.refused.add(name);
       server.remove("pods", archiveName(name));
       await operator.machine.settled();
-      using load = new SteadyLoad(new SecretClient(`${cluster.clientHost}:${CLIENT_PORT}`, {}));
+      using load = new SteadyLoad(cluster.connect("app"), cluster.connect("root"));
       await load.during(1000, () => Promise.resolve());
       await load.compact();
       controllers.refused.delete(name);

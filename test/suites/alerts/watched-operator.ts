@@ -3,13 +3,21 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { RaftClusterSpec } from "../../../src/operator/crd/api-types.ts";
-import { HTTP_PORT, podName } from "../../../src/operator/crd/names.ts";
+import {
+  CLIENT_PORT,
+  HTTP_PORT,
+  podName,
+  TOKEN_KEY,
+  tokenSecretName,
+} from "../../../src/operator/crd/names.ts";
 import { conditionOf } from "../../../src/operator/kube-runtime/kube-object.ts";
 import { FakeApiServer } from "../../support/fake-api-server.ts";
 import { freeAddress } from "../../support/free-port.ts";
 import { commandOf } from "../../support/programs.ts";
 import { raftCluster } from "../../unit/operator/kube-runtime/api-harness.ts";
 import { poll } from "../../support/poll.ts";
+import { decodeSecret, type SecretClient } from "../../support/secret-client.ts";
+import { appName, connectToPod } from "../e2e/logins.ts";
 import { PlayedControllers } from "./played-controllers.ts";
 import { PlayedMachine } from "./played-machine.ts";
 import type { Job, Prometheus } from "./prometheus.ts";
@@ -23,8 +31,8 @@ export const CLOSED = "closed";
 /** One of the operator, whose members are real. */
 export interface OperatedCluster extends ScrapedCluster, AsyncDisposable {
   readonly name: string;
-  /** Where the first member listens for clients. */
-  readonly clientHost: string;
+  /** Connects to the first member as `NAME-app`, or with the admin token. */
+  readonly connect: (user: "app" | "root") => SecretClient;
 }
 
 /** A real operator, and the Kubernetes that it works in, which is played. */
@@ -99,7 +107,16 @@ export class WatchedOperator {
     );
     return {
       name,
-      clientHost: hosts[0] ?? "",
+      connect: (user) => {
+        const app = decodeSecret(
+          this.server.get("secrets", appName({ namespace: "default", name })),
+        );
+        const { [TOKEN_KEY]: token = "" } = decodeSecret(
+          this.server.get("secrets", tokenSecretName(name)),
+        );
+        const login = user === "app" ? app : { "ca.crt": app["ca.crt"] ?? "", token: token.trim() };
+        return connectToPod(`${hosts[0]}:${CLIENT_PORT}`, login);
+      },
       nodes: new Map(
         hosts.map((host, ordinal) => [
           ordinal + 1,

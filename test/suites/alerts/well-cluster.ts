@@ -1,7 +1,4 @@
-import { etcdserverpb } from "../../../src/gen/proto.js";
-import { CLIENT_PORT } from "../../../src/operator/crd/names.ts";
-import { H2Connection } from "../../support/h2-client.ts";
-import { putKey } from "../../support/raft-node-process.ts";
+import assert from "node:assert/strict";
 import { poll } from "../../support/poll.ts";
 import { EVERY_MINUTE } from "./cluster-faults.ts";
 import type { EtcdMixin } from "./etcd-mixin.ts";
@@ -87,10 +84,8 @@ export async function checkDashboard(
 }
 
 /** Writes, and a call that fails. */
-async function useCluster({ clientHost: host }: OperatedCluster): Promise<void> {
-  const connection = await H2Connection.open({ host, port: CLIENT_PORT });
-  await putKey(connection, { key: "key", value: "value" });
-  const withoutKey = etcdserverpb.PutRequest.encode({}).finish();
-  await connection.unary("/etcdserverpb.KV/Put", withoutKey);
-  connection.close();
+async function useCluster(cluster: OperatedCluster): Promise<void> {
+  using client = cluster.connect("app");
+  assert.equal(await client.put("key", "value"), "OK");
+  assert.notEqual(await client.put(""), "OK");
 }

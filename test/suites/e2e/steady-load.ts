@@ -25,7 +25,7 @@ export class SteadyLoad implements Disposable {
   #count = 0;
 
   /** It closes both clients. `root` is only used to compact. */
-  constructor(client: SecretClient, root: SecretClient = client) {
+  constructor(client: SecretClient, root: SecretClient) {
     this.#client = client;
     this.#root = root;
   }

@@ -35,6 +35,8 @@ export interface WriterResult {
   readonly wrongCount: number;
   readonly pauses: readonly { readonly endedAtMs: number; readonly ms: number }[];
   readonly errors: readonly string[];
+  /** The errors that deny access, as opposed to those of a member that restarts. */
+  readonly refusals: readonly string[];
   /** In the order of their indexes. */
   readonly configurations: readonly SeenConfiguration[];
   /** Different configurations at the same index, which must never happen. */

@@ -6,6 +6,7 @@
  * Output on stdout: `PROGRESS {...}` each second, and `RESULT {...}` (`WriterResult`) at the end.
  * The exit code is 0 whatever the result.
  */
+import { lookup } from "node:dns/promises";
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import type * as Grpc from "@grpc/grpc-js";
@@ -14,6 +15,7 @@ import type { etcdserverpb, mvccpb, raft } from "../../../../src/gen/proto.js";
 import { LedgerWriter, type Outcome, pausesBetween } from "../../../support/ledger-writer.ts";
 import { poll } from "../../../support/poll.ts";
 import type { SeenConfiguration, WriterResult } from "../writer.ts";
+import { refusesPlaintext } from "./plaintext-probe.ts";
 
 const APP = "/app";
 const WORKERS = 4;
@@ -25,6 +27,7 @@ const SAMPLE_MS = 250;
 const PAUSE_TOLD_MS = 300;
 const VERIFY_MS = 120_000;
 const PAGE = 1000;
+const REFUSAL = /UNAUTHENTICATED|PERMISSION_DENIED|user name is empty/;
 
 interface Generated {
   readonly etcdserverpb: typeof etcdserverpb;
@@ -103,6 +106,9 @@ function call(
 }
 
 const errorCounts = new Map<string, number>();
+const plaintextRefusals = new Set<string>();
+/** Whether a call has failed since the members were last probed. */
+let hasFailed = false;
 /** The connection of each loop of the writer. */
 const clients = new Map<number, Client>();
 
@@ -118,6 +124,7 @@ async function callKv(
   } catch (error) {
     const text = error instanceof Error ? error.message.slice(0, 120) : String(error);
     errorCounts.set(text, (errorCounts.get(text) ?? 0) + 1);
+    hasFailed = true;
     // A new connection through the Service reaches a pod that is ready.
     client.close();
     clients.delete(loop);
@@ -188,9 +195,12 @@ async function findWrong({ acknowledged, unknown }: LedgerWriter): Promise<reado
 const configurations = new Map<number, SeenConfiguration>();
 const conflicts: string[] = [];
 
+function hostOf(ordinal: number): string {
+  return `${cluster}-${ordinal}.${cluster}-peers.${namespace}.svc`;
+}
+
 async function sample(ordinal: number): Promise<void> {
-  const address = `${cluster}-${ordinal}.${cluster}-peers.${namespace}.svc:2382`;
-  const client = open(address, credentialsIn(tlsFolder));
+  const client = open(`${hostOf(ordinal)}:2382`, credentialsIn(tlsFolder));
   try {
     const metadata = new grpc.Metadata();
     metadata.set("authorization", `Bearer ${readFileSync(tokenFile, "utf8").trim()}`);
@@ -238,11 +248,31 @@ function ids(
     .sort((a, b) => a - b);
 }
 
-async function sampleAll(): Promise<void> {
+async function probe(ordinal: number): Promise<void> {
+  const [found] = await Promise.allSettled([lookup(hostOf(ordinal))]);
+  if (found.status === "fulfilled" && (await refusesPlaintext(found.value.address, 2379))) {
+    plaintextRefusals.add(`${cluster}-${ordinal} refuses plaintext`);
+  }
+}
+
+/** Until the writer stops, visits all members in each round in which that is due. */
+async function visitAll(
+  visit: (ordinal: number) => Promise<void>,
+  isDue: () => boolean = () => true,
+): Promise<void> {
   while (!existsSync(stopFile)) {
-    await Promise.all(Array.from({ length: ordinals }, (_, ordinal) => sample(ordinal)));
+    if (isDue()) {
+      await Promise.all(Array.from({ length: ordinals }, (_, ordinal) => visit(ordinal)));
+    }
     await pause(SAMPLE_MS);
   }
+}
+
+/** The error of a plaintext call does not say whether its connection was refused or has broken. */
+function isProbeDue(): boolean {
+  const isDue = hasFailed && !existsSync(`${userFolder}/tls.crt`);
+  hasFailed = false;
+  return isDue;
 }
 
 const startedAtMs = Date.now();
@@ -256,20 +286,22 @@ const progress = setInterval(() => {
   writer.checkNoError();
   console.log(`PROGRESS ${JSON.stringify({ acknowledged: acknowledged.length })}`);
 }, 1000);
-const sampling = sampleAll();
+const sampling = Promise.all([visitAll(sample), visitAll(probe, isProbeDue)]);
 await poll("the stop file appears", () => existsSync(stopFile), { waitMs: Infinity, everyMs: 20 });
 await writer.stop();
 clearInterval(progress);
 await sampling;
 const seconds = (Date.now() - startedAtMs) / 1000;
 const wrong = await findWrong(writer);
+const errors = [...errorCounts].map(([text, count]) => `${count} x ${text}`);
 const result: WriterResult = {
   acknowledged: acknowledged.length,
   seconds,
   wrong: wrong.slice(0, 20),
   wrongCount: wrong.length,
   pauses: pausesBetween(acknowledged).filter(({ ms }) => ms > PAUSE_TOLD_MS),
-  errors: [...errorCounts].map(([text, count]) => `${count} x ${text}`),
+  errors,
+  refusals: [...errors.filter((text) => REFUSAL.test(text)), ...plaintextRefusals],
   configurations: [...configurations.values()].sort((a, b) => a.index - b.index),
   conflicts: conflicts.slice(0, 5),
 };

@@ -1,5 +1,5 @@
 import { podHost } from "../../../../src/operator/crd/names.ts";
-import { runInPod, waitReady } from "../clients.ts";
+import { etcdctl, waitReady } from "../clients.ts";
 import { zonalCluster } from "../placement.ts";
 import { rollAllPods } from "../roll.ts";
 import { check, type Scenario } from "../scenario.ts";
@@ -17,13 +17,9 @@ export const CLIENT_ROLL: Scenario = {
       await waitReady(context, cluster);
     });
     await step("every pod replaced while 50 clients write for a minute", async () => {
-      const endpoints = MEMBERS.map((ordinal) => `http://${podHost(cluster, ordinal)}:2379`);
       const [report] = await Promise.all([
-        runInPod(context, {
-          namespace: cluster.namespace,
-          name: "load",
-          image: context.images.etcdctl,
-          command: ["etcdctl", `--endpoints=${endpoints.join(",")}`, "check", "perf"],
+        etcdctl(context, cluster, ["check", "perf"], {
+          hosts: MEMBERS.map((ordinal) => podHost(cluster, ordinal)),
           // It fails too where the machine is slower than it expects.
           mayFail: true,
           timeoutMs: 240_000,

@@ -42,6 +42,7 @@ import {
   waitReady,
 } from "../clients.ts";
 import { conditionOf, type PodObject, waitFor } from "../kubernetes.ts";
+import { ANONYMOUS, appName } from "../logins.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { Writer } from "../writer.ts";
 
@@ -58,7 +59,7 @@ interface Version {
   readonly image: string;
 }
 
-/** A cluster that a released operator has created, with a continuous backup and a writer. */
+/** A cluster that a released operator has created, with an archive and an anonymous writer. */
 interface Scene {
   readonly context: ScenarioContext;
   readonly released: Version;
@@ -78,6 +79,7 @@ async function upgradeAndGoBack(scene: Scene): Promise<void> {
   const { context, cluster, released, writer } = scene;
   const { operator, step } = context;
   await upgradeOperator(scene, { includesArchiver: true });
+  await checkStillOpen(scene);
   await step("a limit on the format below 19 counts as 19", async () => {
     await patchSpec(context, cluster, { maxFormatVersion: 17 });
     const seen = await untilReasons(scene, { FormatLimited: "WithinFormatLimit" });
@@ -85,6 +87,7 @@ async function upgradeAndGoBack(scene: Scene): Promise<void> {
     check(message.includes("counts as 19"), message);
   });
   await step("the members roll to the new image", () => upgradeTo(scene, context.images.raft));
+  await checkStillOpen(scene);
   await step("the members roll back", () => upgradeTo(scene, released.image));
   await step("the operator goes back, and restarts no member", async () => {
     const before = await members(scene);
@@ -122,6 +125,7 @@ async function goThroughBridge(scene: Scene): Promise<void> {
     step("the members roll to 0.7.0 from there", () => upgradeTo(scene, image)),
   );
   await step("the members roll to the new image", () => upgradeTo(scene, context.images.raft));
+  await checkStillOpen(scene);
   await step("the cluster can be scaled again", async () => {
     await scale(context, cluster, REPLICAS + 1);
     await waitReady(context, cluster, 300_000);
@@ -136,13 +140,13 @@ async function goBySuspension(scene: Scene): Promise<void> {
   await step("a second cluster, of two members", async () => {
     await kubernetes.apply(raftCluster(pair.cluster, { replicas: 2 }));
     await waitReady(context, pair.cluster, 300_000);
-    await put(context, pair.cluster, entry);
+    await put(context, pair.cluster, entry, ANONYMOUS);
   });
   await upgradeOperator(scene);
   await step("a direct jump of two members finishes, because neither can serve alone", async () => {
     await untilReasons(pair, { MembersTooOld: "UpgradeNeeded" });
     await upgradeTo(pair, context.images.raft);
-    await expectValue(context, pair.cluster, entry);
+    await expectValue(context, pair.cluster, entry, ANONYMOUS);
     await deleteCluster(context, pair.cluster);
   });
   await keepOldCluster(scene);
@@ -174,6 +178,25 @@ async function upgradeOperator(scene: Scene, { includesArchiver = false } = {}):
     await writer.acknowledges();
     await waitReady(context, cluster);
     checkSame(before, await running());
+  });
+}
+
+function checkStillOpen({ context, cluster }: Scene): Promise<void> {
+  const { kubernetes, step } = context;
+  const { namespace } = cluster;
+  return step("the cluster stays open, says so, and gets no user", async () => {
+    const { status } = await untilCluster(
+      context,
+      cluster,
+      "Authenticated to be False",
+      (seen) => conditionOf(seen, "Authenticated")?.status === "False",
+    );
+    const modes = [status?.auth?.mode, status?.tls?.policy?.client].join(" and ");
+    check(modes === "Off and Allow", `the modes of authentication and client TLS are ${modes}`);
+    const [user] = await kubernetes.list("raftusers", { namespace });
+    check(user === undefined, `the RaftUser ${user?.metadata.name} was created`);
+    const secret = await kubernetes.get("secret", { namespace, name: appName(cluster) });
+    check(secret === null, `the Secret ${appName(cluster)} was created`);
   });
 }
 
@@ -288,7 +311,7 @@ function fromRelease(
               await createKeys(context, server, { namespace, name: KEYS });
               await kubernetes.apply(raftCluster(cluster, { replicas: REPLICAS, backup }));
               await waitReady(context, cluster, 300_000);
-              const writer = await Writer.start(context, cluster);
+              const writer = await Writer.start(context, cluster, ANONYMOUS);
               const made = { context, released, cluster, destination: { s3 }, writer };
               await untilArchived(made, 0);
               await checkImages(made, released.image);
@@ -298,7 +321,10 @@ function fromRelease(
             await step("the continuous backup is up to date", () =>
               untilArchived(scene, Date.now()),
             );
-            await step("every acknowledged write is there", () => scene.writer.stop());
+            await step("every acknowledged write is there, and none was refused", async () => {
+              const { refusals } = await scene.writer.stop();
+              check(refusals.length === 0, `the writer was refused: ${refusals.join("; ")}`);
+            });
             await step("the cluster deleted", () => deleteCluster(context, cluster));
           } finally {
             // The later scenarios need today's operator. Where it runs, this changes nothing.

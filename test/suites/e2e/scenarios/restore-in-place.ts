@@ -2,7 +2,6 @@ import { KV } from "../../../../src/gen/methods.ts";
 import type { RaftClusterStatus } from "../../../../src/operator/crd/api-types.ts";
 import { CLIENT_PORT } from "../../../../src/operator/crd/names.ts";
 import { textAt } from "../../../../src/utils/json.ts";
-import { SecretClient } from "../../../support/secret-client.ts";
 import { AcknowledgedWrites } from "../acknowledged-writes.ts";
 import { untilArchive } from "../archives.ts";
 import {
@@ -16,6 +15,7 @@ import {
 import { type ClusterRef, waitReady } from "../clients.ts";
 import { zonalCluster, checkSpread } from "../placement.ts";
 import { waitFor } from "../kubernetes.ts";
+import { connectToPod, loginOf } from "../logins.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 
@@ -48,10 +48,7 @@ export const RESTORE_IN_PLACE: Scenario = {
       await context.step("a cluster with a user, an archive and a backup", async () => {
         await createKeys(context, server, { namespace, name: KEYS });
         const backup = { schedule: "0 3 1 1 *", continuous: {}, destination: { s3 } };
-        const auth = { mode: "Allow" };
-        await context.kubernetes.apply(
-          zonalCluster(context, cluster, { replicas: 3, backup, auth }),
-        );
+        await context.kubernetes.apply(zonalCluster(context, cluster, { replicas: 3, backup }));
         await context.kubernetes.apply({
           apiVersion: "raft.crabmq.io/v1alpha1",
           kind: "RaftUser",
@@ -75,6 +72,7 @@ export const RESTORE_IN_PLACE: Scenario = {
 async function restoreTwice(scene: Scene): Promise<void> {
   const { context, cluster, run } = scene;
   const before = await statusOf(scene);
+  const login = await loginOf(context, cluster);
   const hosts: string[] = [];
   const acknowledged: Write[] = [];
   await using writes = new AcknowledgedWrites(async (name) => {
@@ -86,7 +84,7 @@ async function restoreTwice(scene: Scene): Promise<void> {
     if (host === undefined) {
       return false;
     }
-    using client = new SecretClient(`${host}:${CLIENT_PORT}`, {}, { callMs: WRITE_MS });
+    using client = connectToPod(`${host}:${CLIENT_PORT}`, login, { callMs: WRITE_MS });
     const [put] = await Promise.allSettled([client.call(KV.Put, { key: Buffer.from(name) })]);
     if (put.status === "fulfilled") {
       acknowledged.push({ name, revision: put.value.header?.revision ?? 0, host });

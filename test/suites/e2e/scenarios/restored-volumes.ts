@@ -6,7 +6,6 @@ import {
   expectValue,
   put,
   raftCluster,
-  runInPod,
   scale,
   waitReady,
 } from "../clients.ts";
@@ -168,22 +167,16 @@ async function checkServed(context: ScenarioContext, cluster: ClusterRef): Promi
   await expectValue(context, cluster, AFTER);
   const late = await etcdctl(context, cluster, ["get", "--prefix", "late-"]);
   check(late === "", `the cluster serves what only the odd copy has: ${late}`);
-  const endpoint = `http://${podName(name, ODD)}.${peerServiceName(name)}:2379`;
+  const hosts = [`${podName(name, ODD)}.${peerServiceName(name)}`];
   for (const consistency of ["l", "s"]) {
-    const answer = await runInPod(context, {
-      namespace,
-      name: "etcdctl",
-      image: context.images.etcdctl,
-      command: [
-        "etcdctl",
-        `--endpoints=${endpoint}`,
-        "--command-timeout=5s",
-        "get",
-        `--consistency=${consistency}`,
-        "--prefix",
-        "late-",
-      ],
-    }).catch((error: unknown) => String(error));
+    const args = [
+      "--command-timeout=5s",
+      "get",
+      `--consistency=${consistency}`,
+      "--prefix",
+      "late-",
+    ];
+    const answer = await etcdctl(context, cluster, args, { hosts, mayFail: true });
     // Its client port is closed, so that clients with several endpoints use the others.
     check(
       answer.includes("connection refused"),

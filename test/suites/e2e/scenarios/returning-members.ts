@@ -1,9 +1,8 @@
-import { clientServiceName, podName } from "../../../../src/operator/crd/names.ts";
-import { H2Connection } from "../../../support/h2-client.ts";
-import { putKey } from "../../../support/raft-node-process.ts";
+import { CLIENT_PORT, clientServiceName, podName } from "../../../../src/operator/crd/names.ts";
 import { type ClusterRef, etcdctl, waitReady } from "../clients.ts";
 import { zonalCluster, checkSpread } from "../placement.ts";
 import { waitFor } from "../kubernetes.ts";
+import { connectToPod, loginOf } from "../logins.ts";
 import { moveOperatorOff } from "../machines.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
 import { podsOf } from "../membership-watch.ts";
@@ -13,21 +12,6 @@ import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 const CUT = [1, 2] as const;
 /** Longer than a kubelet takes to renew a Secret. */
 const WATCHED_MS = 120_000;
-
-/** Tries to write through a member's own address; false if that is not acknowledged. */
-async function isAcknowledged(host: string, key: string): Promise<boolean> {
-  const connection = await H2Connection.open({ host, port: 2379 }).catch(() => null);
-  if (connection === null) {
-    return false;
-  }
-  const timer = setTimeout(() => connection.close(), 2000);
-  try {
-    return (await putKey(connection, { key, value: "late" }).catch(() => null)) !== null;
-  } finally {
-    clearTimeout(timer);
-    connection.close();
-  }
-}
 
 /** The pods to which the client Service sends clients. */
 async function servedBy(
@@ -65,6 +49,7 @@ export const RETURNING_MEMBERS: Scenario = {
       check(places.size === 3, `they run on ${[...places].join(", ")}`);
       return pods;
     });
+    const login = await loginOf(context, cluster);
     const survivor = old.find(({ machine }) => machine === machines[0])?.name ?? podName(name, 0);
     const lost = old.filter((pod) => pod.name !== survivor);
     const hosts = await Promise.all(
@@ -100,7 +85,8 @@ export const RETURNING_MEMBERS: Scenario = {
       for (let at = 0; Date.now() < endMs; at += 1) {
         for (const [of, host] of hosts.entries()) {
           const key = `late-${of}-${at}`;
-          if (await isAcknowledged(host, key)) {
+          using client = connectToPod(`${host}:${CLIENT_PORT}`, login, { callMs: 2000 });
+          if ((await client.put(key, "late")) === "OK") {
             acknowledged.push(key);
           }
         }

@@ -1,7 +1,9 @@
 import { ListObjectsV2Command } from "@aws-sdk/client-s3";
+import { MAINTENANCE } from "../../../../src/gen/methods.ts";
 import type { Destination } from "../../../../src/operator/backup/raft-backup.ts";
 import { SCHEDULED_LABEL } from "../../../../src/operator/crd/names.ts";
 import type { S3Server } from "../../../support/s3-server.ts";
+import { addressOf } from "../archives.ts";
 import {
   type Backup,
   backUp,
@@ -14,15 +16,9 @@ import {
   whyOf,
   withS3Server,
 } from "../backups.ts";
-import {
-  type ClusterRef,
-  etcdctl,
-  messageWith,
-  patchSpec,
-  raftCluster,
-  waitReady,
-} from "../clients.ts";
+import { type ClusterRef, messageWith, patchSpec, raftCluster, waitReady } from "../clients.ts";
 import { type KubernetesObject, waitFor } from "../kubernetes.ts";
+import { connectToPod, rootLoginOf } from "../logins.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { Writer } from "../writer.ts";
@@ -159,18 +155,14 @@ async function backUpByPlan(
   return { name: metadata.name, key: keyOf(status.location), revision };
 }
 
-/** Of all keys and values up to a revision, which are too many for the log of a pod. */
+/** Returns the hash of all keys and values up to a revision, which only root may ask for. */
 async function historyHash(
   context: ScenarioContext,
   cluster: ClusterRef,
   { revision }: { readonly revision: number },
 ): Promise<number> {
-  const args = ["endpoint", "hashkv", `--rev=${revision}`, "--write-out=json"];
-  const [answer] = JSON.parse(await etcdctl(context, cluster, args)) as readonly {
-    readonly HashKV: { readonly hash: number };
-  }[];
-  check(answer !== undefined, "etcdctl printed no hash");
-  return answer.HashKV.hash;
+  using root = connectToPod(await addressOf(context, cluster), await rootLoginOf(context, cluster));
+  return (await root.call(MAINTENANCE.HashKV, { revision })).hash;
 }
 
 /** In the bucket are the newest backups, and their resources are left. */

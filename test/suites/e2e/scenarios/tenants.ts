@@ -48,8 +48,7 @@ export const TENANT_REVOCATION: Scenario = {
     const metadata = { namespace, name: "revoked" };
     const files = await step("a cluster with a tenant", async () => {
       const common = { apiVersion: "raft.crabmq.io/v1alpha1", metadata };
-      const spec = { replicas: 3, tls: { client: { mode: "Require" } }, auth: { mode: "Require" } };
-      await kubernetes.apply({ ...common, kind: "RaftCluster", spec });
+      await kubernetes.apply({ ...common, kind: "RaftCluster", spec: { replicas: 3 } });
       await kubernetes.apply({ ...common, kind: "RaftUser", spec: { clusterName: metadata.name } });
       await waitReady(context, metadata, READY_MAX_MS);
       return await secretOf(context, metadata.name, namespace);

@@ -1,14 +1,18 @@
 import {
   authoritySecretName,
+  CLIENT_PORT,
   clientServiceName,
   podHost,
   selectorText,
   tlsSecretName,
 } from "../../../../src/operator/crd/names.ts";
+import { addressOf } from "../archives.ts";
 import { type ClusterRef, patchSpec, raftCluster, runInPod, waitReady } from "../clients.ts";
 import { conditionOf, type KubernetesObject, waitFor } from "../kubernetes.ts";
+import { ANONYMOUS } from "../logins.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
 import { podsOf } from "../membership-watch.ts";
+import { refusesPlaintext } from "../pod-programs/plaintext-probe.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { longestPauseMs, Writer } from "../writer.ts";
 
@@ -80,7 +84,7 @@ async function untilCertificates(
   });
 }
 
-/** A new cluster has TLS, and changes everything about it while it is written to. */
+/** An open cluster has TLS too, and changes everything about it under a plaintext writer. */
 export const TLS: Scenario = {
   name: "TLS from the beginning, switched off and on, and renewed, under writes",
   run: async (context) => {
@@ -88,11 +92,11 @@ export const TLS: Scenario = {
     const cluster = { namespace: await context.createNamespace("tls"), name: "secured" };
     const service = `${clientServiceName(cluster.name)}:2379`;
     await step("three new members require TLS of each other", async () => {
-      await context.kubernetes.apply(raftCluster(cluster, { replicas: 3 }));
+      await context.kubernetes.apply(raftCluster(cluster, { replicas: 3, auth: { mode: "Off" } }));
       await waitReady(context, cluster);
       await untilEncrypted(context, cluster, "members require TLS of each other");
     });
-    const writer = await Writer.start(context, cluster);
+    const writer = await Writer.start(context, cluster, ANONYMOUS);
     const pods = await podsOf(context, cluster);
     await step("the peer port refuses plaintext, and a client without a certificate", async () => {
       for (const scheme of ["http", "https"]) {
@@ -142,7 +146,9 @@ export const TLS: Scenario = {
       await untilEncrypted(context, cluster, "members require TLS of each other");
     });
     await step("no write is lost, and no pause is long", async () => {
-      const longest = longestPauseMs(await writer.stop());
+      const result = await writer.stop();
+      check(result.refusals.length === 0, `the writer was refused: ${result.refusals.join("; ")}`);
+      const longest = longestPauseMs(result);
       check(longest < PAUSE_MAX_MS, `writes stopped for ${Math.round(longest)} ms`);
     });
     await step("clients must use TLS, from one moment to the next", async () => {
@@ -153,6 +159,11 @@ export const TLS: Scenario = {
       check(secured === "yes", `etcdctl get by TLS answered ${secured}`);
       const plain = await etcdctl(context, cluster, { endpoint: `http://${service}`, args });
       check(!plain.includes("yes"), "a client read in plaintext");
+      if (context.testCluster !== null) {
+        // The scenarios about upgrades rely on this probe to find a refusal.
+        const { hostname } = new URL(`http://${await addressOf(context, cluster)}`);
+        check(await refusesPlaintext(hostname, CLIENT_PORT), "the probe has missed the refusal");
+      }
       const after = await podsOf(context, cluster);
       check(
         after.every(({ uid }) => pods.some((pod) => pod.uid === uid)),

@@ -1,12 +1,9 @@
-import {
-  clientServiceName,
-  selectorText,
-  userSecretName,
-} from "../../../../src/operator/crd/names.ts";
+import { selectorText, userSecretName } from "../../../../src/operator/crd/names.ts";
 import type { AuthMode, RaftCluster } from "../../../../src/operator/crd/api-types.ts";
 import { backUpToVolume } from "../backups.ts";
-import { type ClusterRef, patchSpec, raftCluster, runInPod, scale, waitReady } from "../clients.ts";
+import { type ClusterRef, etcdctl, patchSpec, raftCluster, scale, waitReady } from "../clients.ts";
 import { conditionOf, type KubernetesObject, waitFor } from "../kubernetes.ts";
+import { ANONYMOUS } from "../logins.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { LivePage } from "../../page/live-page.ts";
 import { longestPauseMs, Writer } from "../writer.ts";
@@ -17,31 +14,6 @@ const IN_FORCE_MAX_MS = 300_000;
 /** It may write the keys of the writer. */
 const USER = "app";
 const REFUSED = "user name is empty";
-
-/** As the user, by the certificate in the Secret, or as nobody. */
-function etcdctl(
-  context: ScenarioContext,
-  cluster: ClusterRef,
-  { isUser, args }: { readonly isUser: boolean; readonly args: readonly string[] },
-): Promise<string> {
-  const scheme = isUser ? "https" : "http";
-  const endpoint = `${scheme}://${clientServiceName(cluster.name)}:2379`;
-  const files = ["--cacert=/secret/ca.crt", "--cert=/secret/tls.crt", "--key=/secret/tls.key"];
-  return runInPod(context, {
-    namespace: cluster.namespace,
-    name: "etcdctl",
-    image: context.images.etcdctl,
-    ...(isUser ? { secretName: userSecretName(cluster.name, USER) } : {}),
-    mayFail: true,
-    command: [
-      "etcdctl",
-      `--endpoints=${endpoint}`,
-      "--command-timeout=10s",
-      ...(isUser ? files : []),
-      ...args,
-    ],
-  });
-}
 
 /** Changes the mode as users do, and waits until it is in force. */
 async function setMode(
@@ -86,20 +58,21 @@ async function untilCertificate(context: ScenarioContext, cluster: ClusterRef): 
   });
 }
 
-/** A cluster learns to demand users, and forgets it again, while one of them writes to it. */
+/** An open cluster is made to require a login, and is opened again, while a user writes to it. */
 export const USERS: Scenario = {
   name: "users with certificates, in each mode, under writes",
   run: async (context) => {
     const { kubernetes, step } = context;
     const cluster = { namespace: await context.createNamespace("users"), name: "shared" };
+    const secretName = userSecretName(cluster.name, USER);
     const asNobody = (...args: readonly string[]): Promise<string> =>
-      etcdctl(context, cluster, { isUser: false, args });
+      etcdctl(context, cluster, args, { ...ANONYMOUS, mayFail: true });
     const asUser = (...args: readonly string[]): Promise<string> =>
-      etcdctl(context, cluster, { isUser: true, args });
+      etcdctl(context, cluster, args, { secretName, mayFail: true });
     await step("three members, a root and a user without a password", async () => {
-      await kubernetes.apply(raftCluster(cluster, { replicas: 3 }));
+      await kubernetes.apply(raftCluster(cluster, { replicas: 3, auth: { mode: "Off" } }));
       const ready = await waitReady(context, cluster);
-      check(authenticated(ready) === null, "the status speaks of users before the spec does");
+      check(authenticated(ready)?.status === "False", "the status does not say that it is open");
       for (const args of [
         ["user", "add", "root:secret"],
         ["role", "add", "root"],
@@ -118,9 +91,7 @@ export const USERS: Scenario = {
       await untilCertificate(context, cluster);
       await setMode(context, cluster, "Off");
     });
-    const writer = await Writer.start(context, cluster, {
-      secretName: userSecretName(cluster.name, USER),
-    });
+    const writer = await Writer.start(context, cluster, { secretName });
     await step("Allow: the status names a client without a user", async () => {
       await setMode(context, cluster, "Allow");
       check((await asNobody("put", "other", "1")) === "OK", "a client without a user cannot write");

@@ -1,7 +1,10 @@
-import { claimName, podName } from "../../../../src/operator/crd/names.ts";
-import { patchSpec, raftCluster, waitReady } from "../clients.ts";
+import { randomBytes } from "node:crypto";
+import { claimName } from "../../../../src/operator/crd/names.ts";
+import { addressOf } from "../archives.ts";
+import { type ClusterRef, patchSpec, raftCluster, waitReady } from "../clients.ts";
 import { sharedStorage } from "../placement.ts";
 import { type KubernetesObject, waitFor } from "../kubernetes.ts";
+import { connectToPod, loginOf } from "../logins.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 
 const REPLICAS = 3;
@@ -13,28 +16,20 @@ interface Claim extends KubernetesObject {
 }
 
 /**
- * Sends values of 1 MB to a member's JSON API until it refuses one, and prints why. They are
- * random, because the volume would have space for a thousand that can be compressed.
+ * Writes up to `count` values of 1 MB, and returns "OK" or the first refusal. They are random,
+ * because the volume would have space for a thousand that can be compressed.
  */
-const FILL = `
-  import { randomBytes } from "node:crypto";
-  const value = randomBytes(1_000_000).toString("base64");
-  for (let count = 0; count < 1000; count += 1) {
-    const key = Buffer.from("large-" + count).toString("base64");
-    const body = JSON.stringify({ key, value });
-    const answer = await fetch("http://127.0.0.1:2379/v3/kv/put", { method: "POST", body });
-    if (!answer.ok) { console.log(await answer.text()); break; }
-  }`;
-const PUT_ONE = FILL.replace("count < 1000", "count < 1");
-
-function runInMember(
-  { kubernetes }: ScenarioContext,
-  { namespace, name }: { readonly namespace: string; readonly name: string },
-  program: string,
+async function putLarge(
+  context: ScenarioContext,
+  cluster: ClusterRef,
+  count: number,
 ): Promise<string> {
-  const where = [podName(name, 0), "--namespace", namespace];
-  const script = ["node", "--input-type=module", "--eval", program];
-  return kubernetes.kubectl(["exec", ...where, "--", ...script]);
+  using client = connectToPod(await addressOf(context, cluster), await loginOf(context, cluster));
+  let answer = "OK";
+  for (let number = 0; number < count && answer === "OK"; number += 1) {
+    answer = await client.put(`large-${number}`, randomBytes(750_000).toString("base64"));
+  }
+  return answer;
 }
 
 /**
@@ -66,6 +61,8 @@ async function growAsAsked(
 
 export const VOLUME_GROWTH: Scenario = {
   name: "full volumes that are grown with kubectl patch accept writes again",
+  unable: ({ testCluster }) =>
+    testCluster === null ? "no pod can be reached: this is not the test cluster" : null,
   run: async (context) => {
     const { kubernetes, step } = context;
     const cluster = { namespace: await context.createNamespace("growth"), name: "full" };
@@ -74,7 +71,7 @@ export const VOLUME_GROWTH: Scenario = {
         raftCluster(cluster, { replicas: REPLICAS, storage: sharedStorage(context, SMALL) }),
       );
       await waitReady(context, cluster);
-      const why = await runInMember(context, cluster, FILL);
+      const why = await putLarge(context, cluster, 1000);
       check(why.includes("database space exceeded"), `the last write was answered ${why}`);
     });
     await step("a StorageClass that cannot expand: the condition says what to do", async () => {
@@ -91,8 +88,9 @@ export const VOLUME_GROWTH: Scenario = {
       await kubernetes.kubectl(["patch", "storageclass", "shared", "--patch", allow]);
       await growAsAsked(context, cluster);
       await waitFor("a write to be accepted", 120_000, async () => {
-        const refusal = await runInMember(context, cluster, PUT_ONE);
-        return refusal.trim() === "" ? true : null;
+        const answer = await putLarge(context, cluster, 1);
+        check(answer === "OK", answer);
+        return true;
       });
       await waitReady(context, cluster);
     });

@@ -13,10 +13,10 @@ export const WATCHED_NAMESPACES: Scenario = {
     const outside = { namespace: await context.createNamespace("outside"), name: "outside" };
     const doomed = { namespace: await context.createNamespace("doomed"), name: "doomed" };
     const empty = await context.createNamespace("empty");
-    const watchNamespaces = `{${[inside.namespace, doomed.namespace, empty].join(",")}}`;
+    const values = rolesOnlyIn([inside.namespace, doomed.namespace, empty]);
 
     await step("helm upgrade with watchNamespaces", async () => {
-      await operator.helm({ watchNamespaces });
+      await operator.helm(values);
       const bindings = await kubernetes.kubectl([
         "get",
         "clusterrolebinding",
@@ -54,7 +54,7 @@ export const WATCHED_NAMESPACES: Scenario = {
     await step(
       "helm upgrade and new operators while a namespace is still Terminating",
       async () => {
-        const said = await operator.helm({ watchNamespaces, workers: "3" });
+        const said = await operator.helm({ ...values, workers: "3" });
         check(said.includes("has no rights in"), `helm says nothing of the namespaces: ${said}`);
         await letGo(context, doomed.namespace);
         await waitGone(context, doomed.namespace);
@@ -78,7 +78,7 @@ export const WATCHED_NAMESPACES: Scenario = {
 
     await step("a namespace made again gets its Role by helm upgrade, and a cluster", async () => {
       await kubernetes.kubectl(["create", "namespace", empty]);
-      await operator.helm({ watchNamespaces });
+      await operator.helm(values);
       const again = { namespace: empty, name: "again" };
       await kubernetes.apply(raftCluster(again));
       await waitReady(context, again);
@@ -88,7 +88,7 @@ export const WATCHED_NAMESPACES: Scenario = {
     await step("a namespace deleted with its own operator and a cluster in it", async () => {
       const own = { namespace: await context.createNamespace("own"), name: "own" };
       await operator.installSecond(own.namespace, {
-        watchNamespaces: `{${own.namespace}}`,
+        ...rolesOnlyIn([own.namespace]),
         "rbac.aggregateToDefaultRoles": "false",
       });
       await kubernetes.apply(raftCluster(own, { storage: DELETES_VOLUMES }));
@@ -103,6 +103,11 @@ export const WATCHED_NAMESPACES: Scenario = {
     });
   },
 };
+
+/** Returns the chart's values. Verifying the tokens of scrapers would need a ClusterRole. */
+function rolesOnlyIn(namespaces: readonly string[]): Readonly<Record<string, string>> {
+  return { watchNamespaces: `{${namespaces.join(",")}}`, "metrics.authentication": "false" };
+}
 
 const DELETES_VOLUMES = {
   size: "1Gi",
