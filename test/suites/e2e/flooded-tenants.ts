@@ -25,7 +25,7 @@ export async function checkSeparate(servers: readonly KubeApiServer[]): Promise<
  */
 export async function flood(scene: {
   readonly servers: readonly KubeApiServer[];
-  readonly flooder: { readonly client: SecretClient; readonly userName: string };
+  readonly flooder: { readonly client: SecretClient; readonly metricsID: string };
   readonly metrics: () => Promise<string>;
 }): Promise<ReadonlyMap<string, number>> {
   const { servers, flooder, metrics } = scene;
@@ -59,7 +59,7 @@ export async function flood(scene: {
     .filter(([series, count]) => count > (before.get(series) ?? 0))
     .map(([series]) => series);
   check(
-    hindered.every((series) => series.includes(`user="${flooder.userName}"`)) &&
+    hindered.every((series) => series.includes(`user="${flooder.metricsID}"`)) &&
       hindered.some((series) => series.includes("delayed")),
     `not exactly the flooding client was delayed or refused: ${hindered.join(", ")}`,
   );

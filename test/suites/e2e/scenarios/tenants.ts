@@ -192,9 +192,15 @@ async function shareCluster(context: ScenarioContext): Promise<void> {
     });
     using client = new SecretClient(address, await secretOf(context, "flood", TEAM));
     await step("a third tenant floods the store, and only it is delayed or refused", async () => {
+      const user = await kubernetes.get("raftuser", { namespace: TEAM, name: "flood" });
+      const metricsID = textAt(user, "status", "metricsID");
+      check(
+        metricsID !== null && !metricsID.includes("flood"),
+        `its id in the metrics is ${metricsID}`,
+      );
       const answers = await flood({
         servers,
-        flooder: { client, userName: `${TEAM}/flood` },
+        flooder: { client, metricsID },
         metrics: async () => pageText(`http://${host}:${HTTP_PORT}/metrics`),
       });
       console.log(`             it was answered ${JSON.stringify(Object.fromEntries(answers))}`);
