@@ -798,6 +798,14 @@ spec:
                   format: int32
                   minimum: 100
                   maximum: 100000
+                metrics:
+                  description: What the members' metrics reveal. They need no login.
+                  type: object
+                  properties:
+                    userLabels:
+                      description: How the metrics label users and tenants. With IDs, they show the opaque ids that `status.metricsID` of a RaftUser and `kubectl raft tenant list` translate. With Names, everybody who can reach port 2381 reads the names. If unset, a cluster shows ids, unless it was created before 0.8.0 and this field has never been IDs. A change restarts nothing.
+                      type: string
+                      enum: [IDs, Names]
                 compaction:
                   description: How much history of keys and values is kept. History beyond either limit is compacted automatically. If this field is unset, the limits in status.compaction apply, and without those all history is kept. A cluster with tenants keeps at most five minutes while this field is unset. A change restarts nothing.
                   type: object
@@ -1392,7 +1400,7 @@ spec:
                                 x-kubernetes-list-type: atomic
                                 items: {type: string, minLength: 1, maxLength: 64}
                     metrics:
-                      description: Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port contain the names of tenants and of other users with a limit. Probes can always connect. The list also applies to the pods of the continuous backup and of mirrors, which admit the operator too.
+                      description: Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port show the usage of each tenant, labelled as `spec.metrics.userLabels` says. Probes can always connect. The list also applies to the pods of the continuous backup and of mirrors, which admit the operator too.
                       type: array
                       maxItems: 50
                       x-kubernetes-list-type: atomic
@@ -1585,6 +1593,10 @@ spec:
                         address:
                           description: The client's IP address and port.
                           type: string
+                metricsKey:
+                  description: The secret from which the members compute the ids of users in their metrics. It grants no access.
+                  type: string
+                  pattern: ^[0-9a-f]{32}$
                 compaction:
                   description: The limits of history that the cluster got when it was created. They apply while spec.compaction is unset.
                   type: object

@@ -49,6 +49,10 @@ spec:
           type: string
           priority: 1
           jsonPath: .status.secretName
+        - name: Metrics-ID
+          type: string
+          priority: 1
+          jsonPath: .status.metricsID
         - name: Message
           type: string
           priority: 1
@@ -247,7 +251,10 @@ spec:
                   description: The uid of the RaftCluster that has admitted this user.
                   type: string
                 userName:
-                  description: The user's name in the cluster and in its metrics.
+                  description: The user's name in the cluster.
+                  type: string
+                metricsID:
+                  description: The value of the label `user` in the members' metrics. It is an opaque id, or the user's name if the cluster's metrics show names.
                   type: string
                 keyPrefix:
                   description: The prefix under which a root user finds the keys of this tenant. The tenant itself does not see the prefix.

@@ -819,6 +819,14 @@ spec:
                   format: int32
                   minimum: 100
                   maximum: 100000
+                metrics:
+                  description: What the members' metrics reveal. They need no login.
+                  type: object
+                  properties:
+                    userLabels:
+                      description: How the metrics label users and tenants. With IDs, they show the opaque ids that `status.metricsID` of a RaftUser and `kubectl raft tenant list` translate. With Names, everybody who can reach port 2381 reads the names. If unset, a cluster shows ids, unless it was created before 0.8.0 and this field has never been IDs. A change restarts nothing.
+                      type: string
+                      enum: [IDs, Names]
                 compaction:
                   description: How much history of keys and values is kept. History beyond either limit is compacted automatically. If this field is unset, the limits in status.compaction apply, and without those all history is kept. A cluster with tenants keeps at most five minutes while this field is unset. A change restarts nothing.
                   type: object
@@ -1413,7 +1421,7 @@ spec:
                                 x-kubernetes-list-type: atomic
                                 items: {type: string, minLength: 1, maxLength: 64}
                     metrics:
-                      description: Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port contain the names of tenants and of other users with a limit. Probes can always connect. The list also applies to the pods of the continuous backup and of mirrors, which admit the operator too.
+                      description: Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port show the usage of each tenant, labelled as `spec.metrics.userLabels` says. Probes can always connect. The list also applies to the pods of the continuous backup and of mirrors, which admit the operator too.
                       type: array
                       maxItems: 50
                       x-kubernetes-list-type: atomic
@@ -1606,6 +1614,10 @@ spec:
                         address:
                           description: The client's IP address and port.
                           type: string
+                metricsKey:
+                  description: The secret from which the members compute the ids of users in their metrics. It grants no access.
+                  type: string
+                  pattern: ^[0-9a-f]{32}$
                 compaction:
                   description: The limits of history that the cluster got when it was created. They apply while spec.compaction is unset.
                   type: object
@@ -2731,6 +2743,10 @@ spec:
           type: string
           priority: 1
           jsonPath: .status.secretName
+        - name: Metrics-ID
+          type: string
+          priority: 1
+          jsonPath: .status.metricsID
         - name: Message
           type: string
           priority: 1
@@ -2929,7 +2945,10 @@ spec:
                   description: The uid of the RaftCluster that has admitted this user.
                   type: string
                 userName:
-                  description: The user's name in the cluster and in its metrics.
+                  description: The user's name in the cluster.
+                  type: string
+                metricsID:
+                  description: The value of the label `user` in the members' metrics. It is an opaque id, or the user's name if the cluster's metrics show names.
                   type: string
                 keyPrefix:
                   description: The prefix under which a root user finds the keys of this tenant. The tenant itself does not see the prefix.
@@ -3295,6 +3314,38 @@ spec:
                         type: string
                         format: date-time
 ---
+# Reviews belong to no namespace, so no Role can allow them.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "raft-operator-metrics-authentication"
+  labels:
+    app.kubernetes.io/name: "raft-operator"
+    app.kubernetes.io/instance: "raft-operator"
+    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/managed-by: kubectl
+rules:
+  - apiGroups: [authentication.k8s.io]
+    resources: [tokenreviews]
+    verbs: [create]
+  - apiGroups: [authorization.k8s.io]
+    resources: [subjectaccessreviews]
+    verbs: [create]
+---
+# Bind it to whoever else collects the metrics.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "raft-operator-metrics-reader"
+  labels:
+    app.kubernetes.io/name: "raft-operator"
+    app.kubernetes.io/instance: "raft-operator"
+    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/managed-by: kubectl
+rules:
+  - nonResourceURLs: [/metrics]
+    verbs: [get]
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -3422,6 +3473,24 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "raft-operator-metrics-authentication"
+  labels:
+    app.kubernetes.io/name: "raft-operator"
+    app.kubernetes.io/instance: "raft-operator"
+    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/managed-by: kubectl
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: "raft-operator-metrics-authentication"
+subjects:
+  - kind: ServiceAccount
+    name: "raft-operator"
+    namespace: "raft-operator"
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -3557,6 +3626,7 @@ spec:
             - --lease-name=raft-operator
             - --lease-namespace=$(POD_NAMESPACE)
             - --listen-http=[::]:8080
+            - --metrics-authentication=true
             - --workers=4
             - --log-level=info
           env:

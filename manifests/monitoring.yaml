@@ -1,6 +1,34 @@
 # Scrape jobs, alerts and a dashboard, for the Prometheus operator and Grafana: kubectl apply -f manifests/monitoring.yaml
 # Generated from charts/raft-operator by scripts/render-install.mjs; change the chart, not this file.
 ---
+# For the ServiceMonitor. It has no other right, because the port of the metrics has no TLS.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "raft-operator-metrics-reader"
+  namespace: "raft-operator"
+  labels:
+    app.kubernetes.io/instance: raft-operator
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: raft-operator
+    app.kubernetes.io/version: 0.8.0
+automountServiceAccountToken: false
+---
+# Kubernetes adds the token.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: "raft-operator-metrics-reader"
+  namespace: "raft-operator"
+  labels:
+    app.kubernetes.io/instance: raft-operator
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: raft-operator
+    app.kubernetes.io/version: 0.8.0
+  annotations:
+    kubernetes.io/service-account.name: "raft-operator-metrics-reader"
+type: kubernetes.io/service-account-token
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -852,6 +880,7 @@ data:
         {
           "id": 23,
           "title": "Top tenants: stored bytes",
+          "description": "To find the tenant that has an id, run `kubectl raft tenant list --namespace $namespace --cluster $cluster`, or `kubectl get raftusers --all-namespaces --output=wide`.",
           "type": "timeseries",
           "datasource": {
             "type": "prometheus",
@@ -885,6 +914,7 @@ data:
         {
           "id": 24,
           "title": "Top tenants: part of the storage limit",
+          "description": "To find the tenant that has an id, run `kubectl raft tenant list --namespace $namespace --cluster $cluster`, or `kubectl get raftusers --all-namespaces --output=wide`.",
           "type": "timeseries",
           "datasource": {
             "type": "prometheus",
@@ -918,6 +948,7 @@ data:
         {
           "id": 25,
           "title": "Top tenants: keys",
+          "description": "To find the tenant that has an id, run `kubectl raft tenant list --namespace $namespace --cluster $cluster`, or `kubectl get raftusers --all-namespaces --output=wide`.",
           "type": "timeseries",
           "datasource": {
             "type": "prometheus",
@@ -951,6 +982,7 @@ data:
         {
           "id": 26,
           "title": "Top tenants: calls, weighted by size",
+          "description": "To find the tenant that has an id, run `kubectl raft tenant list --namespace $namespace --cluster $cluster`, or `kubectl get raftusers --all-namespaces --output=wide`.",
           "type": "timeseries",
           "datasource": {
             "type": "prometheus",
@@ -984,6 +1016,7 @@ data:
         {
           "id": 27,
           "title": "Top tenants: work a second",
+          "description": "To find the tenant that has an id, run `kubectl raft tenant list --namespace $namespace --cluster $cluster`, or `kubectl get raftusers --all-namespaces --output=wide`.",
           "type": "timeseries",
           "datasource": {
             "type": "prometheus",
@@ -1017,6 +1050,7 @@ data:
         {
           "id": 28,
           "title": "Top tenants: watches",
+          "description": "To find the tenant that has an id, run `kubectl raft tenant list --namespace $namespace --cluster $cluster`, or `kubectl get raftusers --all-namespaces --output=wide`.",
           "type": "timeseries",
           "datasource": {
             "type": "prometheus",
@@ -1050,6 +1084,7 @@ data:
         {
           "id": 29,
           "title": "Top tenants: connections",
+          "description": "To find the tenant that has an id, run `kubectl raft tenant list --namespace $namespace --cluster $cluster`, or `kubectl get raftusers --all-namespaces --output=wide`.",
           "type": "timeseries",
           "datasource": {
             "type": "prometheus",
@@ -1083,6 +1118,7 @@ data:
         {
           "id": 30,
           "title": "Top tenants: delayed calls",
+          "description": "To find the tenant that has an id, run `kubectl raft tenant list --namespace $namespace --cluster $cluster`, or `kubectl get raftusers --all-namespaces --output=wide`.",
           "type": "timeseries",
           "datasource": {
             "type": "prometheus",
@@ -1116,6 +1152,7 @@ data:
         {
           "id": 31,
           "title": "Top tenants: refused calls",
+          "description": "To find the tenant that has an id, run `kubectl raft tenant list --namespace $namespace --cluster $cluster`, or `kubectl get raftusers --all-namespaces --output=wide`.",
           "type": "timeseries",
           "datasource": {
             "type": "prometheus",
@@ -1148,6 +1185,24 @@ data:
         }
       ]
     }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "raft-operator-metrics-reader"
+  labels:
+    app.kubernetes.io/instance: raft-operator
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: raft-operator
+    app.kubernetes.io/version: 0.8.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: "raft-operator-metrics-reader"
+subjects:
+  - kind: ServiceAccount
+    name: "raft-operator-metrics-reader"
+    namespace: "raft-operator"
 ---
 # The members of all clusters. Port 2381 has no TLS, whatever a cluster requires of its clients.
 apiVersion: monitoring.coreos.com/v1
@@ -1459,7 +1514,8 @@ spec:
               The client at {{ $labels.address }} connects to RaftCluster
               {{ $labels.namespace }}/{{ $labels.raftcluster }} with a certificate for
               {{ $labels.user }} that expires at {{ $value | humanizeTimestamp }}. After that, it
-              cannot connect. Find its user with `kubectl get raftusers --all-namespaces`. If the
+              cannot connect. Find its user in the column METRICS-ID of
+              `kubectl get raftusers --all-namespaces --output=wide`. If the
               client has a copy of that user's Secret, copy the files again. Then restart the client.
             runbook_url: docs/reference/alerts.md#raftclientcertificateexpires
     - name: raft-operator
@@ -1877,7 +1933,7 @@ spec:
             severity: warning
           annotations:
             summary: A tenant is near its storage limit
-            description: Tenant {{ $labels.user }} of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} stores {{ $value | humanizePercentage }} of its limit, at which its writes are refused. Find it with `kubectl get raftusers --all-namespaces`, then raise spec.limits.storage or delete keys. The cluster's spec.auth.maxLimits caps that limit.
+            description: Tenant {{ $labels.user }} of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} stores {{ $value | humanizePercentage }} of its limit, at which its writes are refused. Find it in the column METRICS-ID of `kubectl get raftusers --all-namespaces --output=wide`, then raise spec.limits.storage or delete keys. The cluster's spec.auth.maxLimits caps that limit.
             runbook_url: docs/reference/alerts.md#raftusernearstoragelimit
         - alert: RaftUserNearWatchLimit
           expr: max by (namespace, raftcluster, user) (raft_user_watches / raft_user_watches_limit) > 0.9
@@ -1886,7 +1942,7 @@ spec:
             severity: warning
           annotations:
             summary: A user is near its limit of watches
-            description: User {{ $labels.user }} of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} has {{ $value | humanizePercentage }} of its allowed watches open, and any beyond the limit are cancelled. Find it with `kubectl get raftusers --all-namespaces`, then raise spec.limits.watches, or the cluster's spec.auth.defaultLimits.
+            description: User {{ $labels.user }} of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} has {{ $value | humanizePercentage }} of its allowed watches open, and any beyond the limit are cancelled. Find it in the column METRICS-ID of `kubectl get raftusers --all-namespaces --output=wide`, then raise spec.limits.watches, or the cluster's spec.auth.defaultLimits.
             runbook_url: docs/reference/alerts.md#raftusernearwatchlimit
         - alert: RaftUserNearCallLimit
           expr: max by (namespace, raftcluster, user) (rate(raft_user_calls_total[5m]) / raft_user_calls_per_second_limit) > 0.9
@@ -1895,7 +1951,7 @@ spec:
             severity: warning
           annotations:
             summary: A user is near its limit of calls
-            description: User {{ $labels.user }} of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} makes {{ $value | humanizePercentage }} of its allowed calls per second, and any beyond the limit are delayed. Find it with `kubectl get raftusers --all-namespaces`, then look for a client in a loop or raise spec.limits.callsPerSecond.
+            description: User {{ $labels.user }} of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} makes {{ $value | humanizePercentage }} of its allowed calls per second, and any beyond the limit are delayed. Find it in the column METRICS-ID of `kubectl get raftusers --all-namespaces --output=wide`, then look for a client in a loop or raise spec.limits.callsPerSecond.
             runbook_url: docs/reference/alerts.md#raftusernearcalllimit
         - alert: RaftUserNotReady
           expr: max by (namespace, raftuser, raftcluster) (raft_operator_user_ready) == 0
@@ -1927,6 +1983,11 @@ spec:
       path: /metrics
       # Metrics of a cluster have its namespace, not the operator's.
       honorLabels: true
+      # Not a file: the Prometheus operator may forbid those.
+      authorization:
+        credentials:
+          name: "raft-operator-metrics-reader"
+          key: token
       relabelings:
         - targetLabel: job
           replacement: raft-operator

@@ -12,6 +12,38 @@ metadata:
     app.kubernetes.io/version: "0.8.0"
     app.kubernetes.io/managed-by: kubectl
 ---
+# Reviews belong to no namespace, so no Role can allow them.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "raft-operator-metrics-authentication"
+  labels:
+    app.kubernetes.io/name: "raft-operator"
+    app.kubernetes.io/instance: "raft-operator"
+    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/managed-by: kubectl
+rules:
+  - apiGroups: [authentication.k8s.io]
+    resources: [tokenreviews]
+    verbs: [create]
+  - apiGroups: [authorization.k8s.io]
+    resources: [subjectaccessreviews]
+    verbs: [create]
+---
+# Bind it to whoever else collects the metrics.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "raft-operator-metrics-reader"
+  labels:
+    app.kubernetes.io/name: "raft-operator"
+    app.kubernetes.io/instance: "raft-operator"
+    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/managed-by: kubectl
+rules:
+  - nonResourceURLs: [/metrics]
+    verbs: [get]
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -139,6 +171,24 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "raft-operator-metrics-authentication"
+  labels:
+    app.kubernetes.io/name: "raft-operator"
+    app.kubernetes.io/instance: "raft-operator"
+    app.kubernetes.io/version: "0.8.0"
+    app.kubernetes.io/managed-by: kubectl
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: "raft-operator-metrics-authentication"
+subjects:
+  - kind: ServiceAccount
+    name: "raft-operator"
+    namespace: "raft-operator"
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -274,6 +324,7 @@ spec:
             - --lease-name=raft-operator
             - --lease-namespace=$(POD_NAMESPACE)
             - --listen-http=[::]:8080
+            - --metrics-authentication=true
             - --workers=4
             - --log-level=info
           env:

@@ -17,6 +17,8 @@ const since = (metric) =>
 /** A panel with the ten users for which an expression is largest. */
 const topUsers = (title, expression, unit) => ({
   title: `Top tenants: ${title}`,
+  description:
+    "To find the tenant that has an id, run `kubectl raft tenant list --namespace $namespace --cluster $cluster`, or `kubectl get raftusers --all-namespaces --output=wide`.",
   unit,
   queries: { "{{user}}": `topk(10, ${expression})` },
 });
@@ -234,8 +236,8 @@ const ROWS = [
 function panelsOf({ height, panels }, row) {
   const y = ROWS.slice(0, row).reduce((sum, before) => sum + before.height, 0);
   const width = COLUMNS / panels.length;
-  return panels.map(({ title, type = "timeseries", unit = "short", queries }, column) => ({
-    title,
+  return panels.map(({ type = "timeseries", unit = "short", queries, ...texts }, column) => ({
+    ...texts,
     type,
     datasource: DATASOURCE,
     gridPos: { h: height, w: width, x: column * width, y },

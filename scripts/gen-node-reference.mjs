@@ -178,7 +178,7 @@ async function metricsPage() {
   registerHoldMetrics(registry, () => null);
   registerMachineMetrics(registry, () => null);
   registerMeters(registry, { read: () => [] });
-  registerRetained(registry, () => null);
+  registerRetained(registry, () => null, { ofTenant: () => null });
   const node = await metricsList(registry);
   const etcd = await metricsList(createEtcdRegistry(registry, calls), { known: registry });
   const archiveRegistry = new Registry();

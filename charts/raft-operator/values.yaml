@@ -49,8 +49,8 @@ networkPolicy:
   metricsFrom: []
 
 metrics:
-  # Require a bearer token for the operator's `/metrics`. The token's user must be allowed to `get` that path. This creates two ClusterRoles, even with `watchNamespaces`: one lets the operator verify tokens, and the other permits reading the metrics. The chart's ServiceMonitor gets its own token with that permission. If you scrape in another way, bind the second role to the scraper's ServiceAccount. If `rbac.create` is false, you must grant both permissions yourself, and the ServiceMonitor sends the token of Prometheus.
-  authentication: false
+  # Require a bearer token for the operator's `/metrics`, which name all RaftUsers. The token's user must be allowed to `get` that path. This creates two ClusterRoles, even with `watchNamespaces`: one lets the operator verify tokens, and the other permits reading the metrics. Set this to false if you may not create ClusterRoles. The chart's ServiceMonitor gets its own token with that permission. If you scrape in another way, bind the second role to the scraper's ServiceAccount. If `rbac.create` is false, you must grant both permissions yourself, and the ServiceMonitor sends the token of Prometheus.
+  authentication: true
 
 # Resources for the Prometheus operator and Grafana, as in kube-prometheus-stack. The monitors and the rule need the CRDs of the Prometheus operator.
 monitoring:

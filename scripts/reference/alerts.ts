@@ -14,6 +14,9 @@ const lookUp = (condition: string): string =>
   `Run \`kubectl describe raft NAME\`, read the message of the condition \`${condition}\`, and [look up its reason](conditions.md#${condition.toLowerCase()}).`;
 const READ_OPERATOR_LOG =
   "[Find the operator's pods, and read their logs](../operating/troubleshooting.md#the-operator-does-not-work).";
+const FIND_USER =
+  "Look up [the id in the label `user`](../operating/monitoring.md#from-an-id-to-a-tenant) with `kubectl raft tenant list`.";
+
 const raiseLimit = (name: string): string =>
   `Find the user with \`kubectl get raftusers --all-namespaces\`, and raise its \`spec.limits.${name}\`. The cluster's \`spec.auth.maxLimits\` [caps that value](../using/tenants.md#limits), so you may have to raise both.`;
 
@@ -248,9 +251,9 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       when: "a client has connected with a certificate that expires within 14 days, or within a sixth of its lifetime if that is shorter, and it is still connected or was so within the last 15 minutes. Certificates that are valid for less than a week do not count",
       numbers: "15m",
       meaning:
-        "The client has not loaded a newer certificate, and cannot connect once this one has expired. The label `user` is the certificate's common name, and `address` is the client's IP address as the members see it. The alert [stays quiet for clients that reload a renewed Secret](../using/users.md#the-warning-before-a-certificate-expires).",
+        "The client has not loaded a newer certificate, and cannot connect once this one has expired. The label `user` is [the id](../operating/monitoring.md#from-an-id-to-a-tenant) of the certificate's common name, or that name itself, and `address` is the client's IP address as the members see it. The alert [stays quiet for clients that reload a renewed Secret](../using/users.md#the-warning-before-a-certificate-expires).",
       steps: [
-        "Find the user with `kubectl get raftusers --all-namespaces`. If its `status.certificateExpiresAt` is close too, the operator has not renewed the Secret, so check that the user is ready and [the operator works](../operating/troubleshooting.md#the-operator-does-not-work). If you have issued the certificate yourself, issue a new one.",
+        "Find the user in the column `METRICS-ID` of `kubectl get raftusers --all-namespaces --output=wide`, or find the client by its address. If the user's `status.certificateExpiresAt` is close too, the operator has not renewed the Secret, so check that the user is ready and [the operator works](../operating/troubleshooting.md#the-operator-does-not-work). If you have issued the certificate yourself, issue a new one.",
         "If the client has a copy of the files, as with [kubeadm](../using/platforms.md#renew-the-copied-certificate), k3s or a mirror, copy them again.",
         "Restart the client, so that it connects with the new certificate. The alert ends about 15 minutes later.",
       ],
@@ -379,6 +382,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       meaning:
         "At the limit, the tenant's writes fail with `database space exceeded`. Other tenants are not affected.",
       steps: [
+        FIND_USER,
         raiseLimit("storage"),
         "Alternatively, have the tenant delete keys. History counts too, so the space is freed only by a later compaction.",
       ],
@@ -388,6 +392,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       numbers: "0.9",
       meaning: "At the limit, that member cancels the user's new watches.",
       steps: [
+        FIND_USER,
         "If `raft_user_watches` grows steadily, look for a client that does not close its watches.",
         raiseLimit("watches"),
       ],
@@ -397,6 +402,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       numbers: "5m 0.9",
       meaning: "Calls above the limit are delayed, and then refused with `too many requests`.",
       steps: [
+        FIND_USER,
         "Check [which keys the calls use](../operating/diagnosis.md#usage-by-tenant-and-key-prefix), in case a client is stuck in a loop.",
         raiseLimit("callsPerSecond"),
       ],

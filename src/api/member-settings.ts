@@ -13,6 +13,7 @@ import {
   READER_LAG_SECONDS_MAX,
   READER_LAG_SECONDS_MIN,
 } from "../model/history-holds.ts";
+import { isMetricsKey, METRICS_KEY_DIGITS } from "../model/metrics-key.ts";
 import { REVOKED_NAMES_RULE, type RevokedName, revokedNamesIn } from "../tls/revoked-names.ts";
 import type { PeerPlace } from "../transport/types.ts";
 import { parseHostPort } from "../utils/host-port.ts";
@@ -59,6 +60,7 @@ export function decodeSettings(request: raft.v1.StatusRequest) {
     tlsPolicy: checkTlsPolicy(request.tlsPolicy),
     abandonedClusterIds: checkAbandoned(request.abandonedClusters),
     checkSchedule: checkSchedule(request.checkSchedule),
+    metricsKey: request.userLabels ? checkMetricsKey(request.userLabels.metricsKey ?? "") : null,
     replacedClusterId: replacedClusterId || null,
     admittedClusterId: request.admittedClusterId || null,
   };
@@ -97,6 +99,17 @@ function checkRevoked(list: unknown): readonly RevokedName[] {
     throw new RpcError(RPC_CODE.INVALID_ARGUMENT, `revoked_names must be ${REVOKED_NAMES_RULE}`);
   }
   return names;
+}
+
+/** The error leaves out the value, because it is a secret. */
+function checkMetricsKey(key: string): string {
+  if (key !== "" && !isMetricsKey(key)) {
+    throw new RpcError(
+      RPC_CODE.INVALID_ARGUMENT,
+      `user_labels.metrics_key must be empty or ${METRICS_KEY_DIGITS} lowercase hexadecimal digits, found ${key.length} characters`,
+    );
+  }
+  return key;
 }
 
 function checkClaim(bytes: number): number {

@@ -98,6 +98,8 @@ export interface ProcessStatus {
   readonly earlierClusterIds?: readonly string[];
   /** The highest format version that the owner allows, or 0 if there is no limit. */
   readonly formatLimit?: number;
+  /** The secret for the ids of users in the metrics. It is empty if the metrics show the names. */
+  readonly metricsKey?: string;
   /** The streams to other members that still use a token or certificate that is being replaced. */
   readonly outdatedStreams?: number;
   /** True while the node keeps clients out after a restore in place. */

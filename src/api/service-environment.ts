@@ -10,6 +10,7 @@ import type { IntegrityPort } from "./integrity/integrity-port.ts";
 import type { MachinePort } from "./integrity/machine-port.ts";
 import type { NodeAccess } from "./node-access.ts";
 import type { ProcessControl } from "./process-control.ts";
+import type { MetricsIds } from "./tenants/metrics-ids.ts";
 import type { UserMeters } from "./tenants/user-meters.ts";
 import type { Activity } from "./usage/activity.ts";
 import type { WatchHubs } from "./watch/watch-hubs.ts";
@@ -58,6 +59,7 @@ export interface ServiceEnvironment extends NodeAccess {
   readonly hubs: WatchHubs;
   readonly anonymousCalls: AnonymousCalls;
   readonly meters: Pick<UserMeters, "of" | "partyOf" | "valueBytes">;
+  readonly metricsIds: MetricsIds;
   readonly activity: Pick<Activity, "measure">;
   /** What a service needs to create a `FairBudget` of its own. */
   readonly fairness: FairBudgetDependencies;

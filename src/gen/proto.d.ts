@@ -9099,6 +9099,9 @@ export namespace raft {
             /** StatusRequest revokedNames. */
             revokedNames?: (raft.v1.RevokedNames.$Properties|null);
 
+            /** StatusRequest userLabels. */
+            userLabels?: (raft.v1.UserLabels.$Properties|null);
+
             /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @param message StatusRequest message or plain object to encode
@@ -9162,12 +9165,72 @@ export namespace raft {
                 /** StatusRequest revokedNames */
                 revokedNames?: (raft.v1.RevokedNames.$Properties|null);
 
+                /** StatusRequest userLabels */
+                userLabels?: (raft.v1.UserLabels.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StatusRequest. */
             type $Shape = raft.v1.StatusRequest.$Properties;
+        }
+
+        /**
+         * Properties of a UserLabels.
+         * @deprecated Use raft.v1.UserLabels.$Properties instead.
+         */
+        interface IUserLabels extends raft.v1.UserLabels.$Properties {
+        }
+
+        /** Represents a UserLabels. */
+        class UserLabels {
+
+            /**
+             * Constructs a new UserLabels.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.UserLabels.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UserLabels metricsKey. */
+            metricsKey: string;
+
+            /**
+             * Encodes the specified UserLabels message. Does not implicitly {@link raft.v1.UserLabels.verify|verify} messages.
+             * @param message UserLabels message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.UserLabels.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UserLabels message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.UserLabels & raft.v1.UserLabels.$Shape} UserLabels
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.UserLabels & raft.v1.UserLabels.$Shape;
+        }
+
+        namespace UserLabels {
+
+            /** Properties of a UserLabels. */
+            interface $Properties {
+
+                /** UserLabels metricsKey */
+                metricsKey?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UserLabels. */
+            type $Shape = raft.v1.UserLabels.$Properties;
         }
 
         /**
@@ -10140,6 +10203,9 @@ export namespace raft {
             /** StatusResponse carriedAccess. */
             carriedAccess?: (raft.v1.CarriedAccessStatus.$Properties|null);
 
+            /** StatusResponse metricsKey. */
+            metricsKey: string;
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -10304,6 +10370,9 @@ export namespace raft {
 
                 /** StatusResponse carriedAccess */
                 carriedAccess?: (raft.v1.CarriedAccessStatus.$Properties|null);
+
+                /** StatusResponse metricsKey */
+                metricsKey?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16016,6 +16085,9 @@ export namespace raft {
             /** ListUsersResponse login. */
             login?: (raft.v1.LoginStatus.$Properties|null);
 
+            /** ListUsersResponse metricsIds. */
+            metricsIds: raft.v1.MetricsId.$Properties[];
+
             /**
              * Encodes the specified ListUsersResponse message. Does not implicitly {@link raft.v1.ListUsersResponse.verify|verify} messages.
              * @param message ListUsersResponse message or plain object to encode
@@ -16052,12 +16124,78 @@ export namespace raft {
                 /** ListUsersResponse login */
                 login?: (raft.v1.LoginStatus.$Properties|null);
 
+                /** ListUsersResponse metricsIds */
+                metricsIds?: (raft.v1.MetricsId.$Properties[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ListUsersResponse. */
             type $Shape = raft.v1.ListUsersResponse.$Properties;
+        }
+
+        /**
+         * Properties of a MetricsId.
+         * @deprecated Use raft.v1.MetricsId.$Properties instead.
+         */
+        interface IMetricsId extends raft.v1.MetricsId.$Properties {
+        }
+
+        /** Represents a MetricsId. */
+        class MetricsId {
+
+            /**
+             * Constructs a new MetricsId.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.MetricsId.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MetricsId userName. */
+            userName: string;
+
+            /** MetricsId id. */
+            id: string;
+
+            /**
+             * Encodes the specified MetricsId message. Does not implicitly {@link raft.v1.MetricsId.verify|verify} messages.
+             * @param message MetricsId message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.MetricsId.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MetricsId message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.MetricsId & raft.v1.MetricsId.$Shape} MetricsId
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MetricsId & raft.v1.MetricsId.$Shape;
+        }
+
+        namespace MetricsId {
+
+            /** Properties of a MetricsId. */
+            interface $Properties {
+
+                /** MetricsId userName */
+                userName?: (string|null);
+
+                /** MetricsId id */
+                id?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MetricsId. */
+            type $Shape = raft.v1.MetricsId.$Properties;
         }
 
         /**
@@ -16172,6 +16310,9 @@ export namespace raft {
             /** TenantStatus closedReasons. */
             closedReasons: string[];
 
+            /** TenantStatus metricsId. */
+            metricsId: string;
+
             /**
              * Encodes the specified TenantStatus message. Does not implicitly {@link raft.v1.TenantStatus.verify|verify} messages.
              * @param message TenantStatus message or plain object to encode
@@ -16213,6 +16354,9 @@ export namespace raft {
 
                 /** TenantStatus closedReasons */
                 closedReasons?: (string[]|null);
+
+                /** TenantStatus metricsId */
+                metricsId?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -22100,6 +22100,7 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.HoldPolicy.$Properties|null} [holdPolicy] StatusRequest holdPolicy
              * @property {raft.v1.FormatLimit.$Properties|null} [formatLimit] StatusRequest formatLimit
              * @property {raft.v1.RevokedNames.$Properties|null} [revokedNames] StatusRequest revokedNames
+             * @property {raft.v1.UserLabels.$Properties|null} [userLabels] StatusRequest userLabels
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -22237,6 +22238,14 @@ export const raft = $root.raft = (() => {
             StatusRequest.prototype.revokedNames = null;
 
             /**
+             * StatusRequest userLabels.
+             * @member {raft.v1.UserLabels.$Properties|null|undefined} userLabels
+             * @memberof raft.v1.StatusRequest
+             * @instance
+             */
+            StatusRequest.prototype.userLabels = null;
+
+            /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusRequest
@@ -22279,6 +22288,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.FormatLimit.encode(message.formatLimit, writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
                 if (message.revokedNames != null && $Object.hasOwnProperty.call(message, "revokedNames"))
                     $root.raft.v1.RevokedNames.encode(message.revokedNames, writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
+                if (message.userLabels != null && $Object.hasOwnProperty.call(message, "userLabels"))
+                    $root.raft.v1.UserLabels.encode(message.userLabels, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22418,6 +22429,12 @@ export const raft = $root.raft = (() => {
                             message.revokedNames = $root.raft.v1.RevokedNames.decode(reader, reader.size(), $undefined, _depth + 1, message.revokedNames);
                             continue;
                         }
+                    case 14: {
+                            if (wireType !== 2)
+                                break;
+                            message.userLabels = $root.raft.v1.UserLabels.decode(reader, reader.size(), $undefined, _depth + 1, message.userLabels);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -22436,6 +22453,142 @@ export const raft = $root.raft = (() => {
             };
 
             return StatusRequest;
+        })();
+
+        v1.UserLabels = (function() {
+
+            /**
+             * Properties of a UserLabels.
+             * @typedef {Object} raft.v1.UserLabels.$Properties
+             * @property {string|null} [metricsKey] UserLabels metricsKey
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a UserLabels.
+             * @memberof raft.v1
+             * @interface IUserLabels
+             * @augments raft.v1.UserLabels.$Properties
+             * @deprecated Use raft.v1.UserLabels.$Properties instead.
+             */
+
+            /**
+             * Shape of a UserLabels.
+             * @typedef {raft.v1.UserLabels.$Properties} raft.v1.UserLabels.$Shape
+             */
+
+            /**
+             * Constructs a new UserLabels.
+             * @memberof raft.v1
+             * @classdesc Represents a UserLabels.
+             * @constructor
+             * @param {raft.v1.UserLabels.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const UserLabels = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * UserLabels metricsKey.
+             * @member {string} metricsKey
+             * @memberof raft.v1.UserLabels
+             * @instance
+             */
+            UserLabels.prototype.metricsKey = "";
+
+            /**
+             * Encodes the specified UserLabels message. Does not implicitly {@link raft.v1.UserLabels.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.UserLabels
+             * @static
+             * @param {raft.v1.UserLabels.$Properties} message UserLabels message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            UserLabels.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.metricsKey != null && $Object.hasOwnProperty.call(message, "metricsKey") && message.metricsKey !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.metricsKey);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a UserLabels message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.UserLabels
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.UserLabels & raft.v1.UserLabels.$Shape} UserLabels
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            UserLabels.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.UserLabels();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.metricsKey = value;
+                            else
+                                delete message.metricsKey;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return UserLabels;
         })();
 
         v1.RevokedNames = (function() {
@@ -24420,6 +24573,7 @@ export const raft = $root.raft = (() => {
              * @property {string|null} [restoreRefusal] StatusResponse restoreRefusal
              * @property {raft.v1.AccessStatus.$Properties|null} [access] StatusResponse access
              * @property {raft.v1.CarriedAccessStatus.$Properties|null} [carriedAccess] StatusResponse carriedAccess
+             * @property {string|null} [metricsKey] StatusResponse metricsKey
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -24830,6 +24984,14 @@ export const raft = $root.raft = (() => {
             StatusResponse.prototype.carriedAccess = null;
 
             /**
+             * StatusResponse metricsKey.
+             * @member {string} metricsKey
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.metricsKey = "";
+
+            /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusResponse
@@ -24941,6 +25103,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.CarriedAccessStatus.encode(message.carriedAccess, writer.uint32(/* id 53, wireType 2 =*/426).fork(), _depth + 1).ldelim();
                 if (message.formatVersionLimit != null && $Object.hasOwnProperty.call(message, "formatVersionLimit") && message.formatVersionLimit !== 0)
                     writer.uint32(/* id 54, wireType 0 =*/432).uint32(message.formatVersionLimit);
+                if (message.metricsKey != null && $Object.hasOwnProperty.call(message, "metricsKey") && message.metricsKey !== "")
+                    writer.uint32(/* id 60, wireType 2 =*/482).string(message.metricsKey);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -25371,6 +25535,15 @@ export const raft = $root.raft = (() => {
                             if (wireType !== 2)
                                 break;
                             message.carriedAccess = $root.raft.v1.CarriedAccessStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.carriedAccess);
+                            continue;
+                        }
+                    case 60: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.metricsKey = value;
+                            else
+                                delete message.metricsKey;
                             continue;
                         }
                     }
@@ -39526,6 +39699,7 @@ export const raft = $root.raft = (() => {
              * @property {Array.<raft.v1.TenantStatus.$Properties>|null} [tenants] ListUsersResponse tenants
              * @property {raft.v1.UserLimits.$Properties|null} [defaultLimits] ListUsersResponse defaultLimits
              * @property {raft.v1.LoginStatus.$Properties|null} [login] ListUsersResponse login
+             * @property {Array.<raft.v1.MetricsId.$Properties>|null} [metricsIds] ListUsersResponse metricsIds
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -39553,6 +39727,7 @@ export const raft = $root.raft = (() => {
             const ListUsersResponse = function (properties) {
                 this.users = [];
                 this.tenants = [];
+                this.metricsIds = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -39592,6 +39767,14 @@ export const raft = $root.raft = (() => {
             ListUsersResponse.prototype.login = null;
 
             /**
+             * ListUsersResponse metricsIds.
+             * @member {Array.<raft.v1.MetricsId.$Properties>} metricsIds
+             * @memberof raft.v1.ListUsersResponse
+             * @instance
+             */
+            ListUsersResponse.prototype.metricsIds = $util.emptyArray;
+
+            /**
              * Encodes the specified ListUsersResponse message. Does not implicitly {@link raft.v1.ListUsersResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.ListUsersResponse
@@ -39617,6 +39800,9 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.UserLimits.encode(message.defaultLimits, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.login != null && $Object.hasOwnProperty.call(message, "login"))
                     $root.raft.v1.LoginStatus.encode(message.login, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.metricsIds != null && message.metricsIds.length)
+                    for (let i = 0; i < message.metricsIds.length; ++i)
+                        $root.raft.v1.MetricsId.encode(message.metricsIds[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -39689,6 +39875,14 @@ export const raft = $root.raft = (() => {
                             message.login = $root.raft.v1.LoginStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.login);
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.metricsIds && message.metricsIds.length))
+                                message.metricsIds = [];
+                            message.metricsIds.push($root.raft.v1.MetricsId.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -39707,6 +39901,162 @@ export const raft = $root.raft = (() => {
             };
 
             return ListUsersResponse;
+        })();
+
+        v1.MetricsId = (function() {
+
+            /**
+             * Properties of a MetricsId.
+             * @typedef {Object} raft.v1.MetricsId.$Properties
+             * @property {string|null} [userName] MetricsId userName
+             * @property {string|null} [id] MetricsId id
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a MetricsId.
+             * @memberof raft.v1
+             * @interface IMetricsId
+             * @augments raft.v1.MetricsId.$Properties
+             * @deprecated Use raft.v1.MetricsId.$Properties instead.
+             */
+
+            /**
+             * Shape of a MetricsId.
+             * @typedef {raft.v1.MetricsId.$Properties} raft.v1.MetricsId.$Shape
+             */
+
+            /**
+             * Constructs a new MetricsId.
+             * @memberof raft.v1
+             * @classdesc Represents a MetricsId.
+             * @constructor
+             * @param {raft.v1.MetricsId.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const MetricsId = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * MetricsId userName.
+             * @member {string} userName
+             * @memberof raft.v1.MetricsId
+             * @instance
+             */
+            MetricsId.prototype.userName = "";
+
+            /**
+             * MetricsId id.
+             * @member {string} id
+             * @memberof raft.v1.MetricsId
+             * @instance
+             */
+            MetricsId.prototype.id = "";
+
+            /**
+             * Encodes the specified MetricsId message. Does not implicitly {@link raft.v1.MetricsId.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.MetricsId
+             * @static
+             * @param {raft.v1.MetricsId.$Properties} message MetricsId message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            MetricsId.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.userName != null && $Object.hasOwnProperty.call(message, "userName") && message.userName !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.userName);
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.id);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a MetricsId message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.MetricsId
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.MetricsId & raft.v1.MetricsId.$Shape} MetricsId
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            MetricsId.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.MetricsId();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.userName = value;
+                            else
+                                delete message.userName;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return MetricsId;
         })();
 
         v1.LoginStatus = (function() {
@@ -39916,6 +40266,7 @@ export const raft = $root.raft = (() => {
              * @property {boolean|null} [isCounted] TenantStatus isCounted
              * @property {string|null} [closedAs] TenantStatus closedAs
              * @property {Array.<string>|null} [closedReasons] TenantStatus closedReasons
+             * @property {string|null} [metricsId] TenantStatus metricsId
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -39997,6 +40348,14 @@ export const raft = $root.raft = (() => {
             TenantStatus.prototype.closedReasons = $util.emptyArray;
 
             /**
+             * TenantStatus metricsId.
+             * @member {string} metricsId
+             * @memberof raft.v1.TenantStatus
+             * @instance
+             */
+            TenantStatus.prototype.metricsId = "";
+
+            /**
              * Encodes the specified TenantStatus message. Does not implicitly {@link raft.v1.TenantStatus.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.TenantStatus
@@ -40025,6 +40384,8 @@ export const raft = $root.raft = (() => {
                 if (message.closedReasons != null && message.closedReasons.length)
                     for (let i = 0; i < message.closedReasons.length; ++i)
                         writer.uint32(/* id 6, wireType 2 =*/50).string(message.closedReasons[i]);
+                if (message.metricsId != null && $Object.hasOwnProperty.call(message, "metricsId") && message.metricsId !== "")
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.metricsId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -40120,6 +40481,15 @@ export const raft = $root.raft = (() => {
                             if (!(message.closedReasons && message.closedReasons.length))
                                 message.closedReasons = [];
                             message.closedReasons.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.metricsId = value;
+                            else
+                                delete message.metricsId;
                             continue;
                         }
                     }

@@ -462,6 +462,11 @@ export interface SpecFields {
   readonly logLevel: "debug" | "info" | "warn" | "error";
   /** Maximum number of connections to each port of a member. If unset, it is 2,000, and the client port accepts more if the memory limit allows. A change replaces the pods one at a time. */
   readonly connectionsMax?: number;
+  /** What the members' metrics reveal. They need no login. */
+  readonly metrics?: {
+    /** How the metrics label users and tenants. With IDs, they show the opaque ids that `status.metricsID` of a RaftUser and `kubectl raft tenant list` translate. With Names, everybody who can reach port 2381 reads the names. If unset, a cluster shows ids, unless it was created before 0.8.0 and this field has never been IDs. A change restarts nothing. */
+    readonly userLabels?: "IDs" | "Names";
+  };
   /** How much history of keys and values is kept. History beyond either limit is compacted automatically. If this field is unset, the limits in status.compaction apply, and without those all history is kept. A cluster with tenants keeps at most five minutes while this field is unset. A change restarts nothing. */
   readonly compaction?: {
     /** Seconds for which history is kept. If 0 or unset, there is no limit by age. */
@@ -810,7 +815,7 @@ export interface SpecFields {
         readonly except?: readonly string[];
       };
     }[];
-    /** Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port contain the names of tenants and of other users with a limit. Probes can always connect. The list also applies to the pods of the continuous backup and of mirrors, which admit the operator too. */
+    /** Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port show the usage of each tenant, labelled as `spec.metrics.userLabels` says. Probes can always connect. The list also applies to the pods of the continuous backup and of mirrors, which admit the operator too. */
     readonly metrics?: readonly {
       /** Selects pods by their labels. */
       readonly podSelector?: {

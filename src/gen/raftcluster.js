@@ -1825,6 +1825,18 @@ export const RESOURCE_SCHEMA = {
      "minimum": 100,
      "maximum": 100000
     },
+    "metrics": {
+     "type": "object",
+     "properties": {
+      "userLabels": {
+       "type": "string",
+       "enum": [
+        "IDs",
+        "Names"
+       ]
+      }
+     }
+    },
     "compaction": {
      "type": "object",
      "properties": {

@@ -61,8 +61,10 @@ export interface RaftUserStatus {
   readonly observedGeneration?: number;
   /** The uid of the RaftCluster that has admitted this user. */
   readonly clusterUID?: string;
-  /** The user's name in the cluster and in its metrics. */
+  /** The user's name in the cluster. */
   readonly userName?: string;
+  /** The value of the label `user` in the members' metrics. It is an opaque id, or the user's name if the cluster's metrics show names. */
+  readonly metricsID?: string;
   /** The prefix under which a root user finds the keys of this tenant. The tenant itself does not see the prefix. */
   readonly keyPrefix?: string;
   /** The Secret with the credentials. */

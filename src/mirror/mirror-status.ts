@@ -14,6 +14,20 @@ export interface MirrorStatus {
   readonly isSourceWritten: boolean;
 }
 
+/**
+ * Returns a status for a page that needs no login, where the message must name no tenant. The
+ * mirror's log keeps the names. `tenants` are the source's and the target's, as they were given.
+ */
+export function withoutTenantNames(status: MirrorStatus, tenants: readonly string[]): MirrorStatus {
+  const known = tenants.filter((name) => name !== "");
+  const message = status.message
+    .replaceAll(/\b(the tenant )\S+(?= of )/g, "$1TENANT")
+    .replaceAll(/[\w./-]*[\w/]/g, (word) =>
+      known.includes(word) || /^tenants\/./.test(word) ? "TENANT" : word,
+    );
+  return { ...status, message };
+}
+
 /** Collects what a mirror has last seen. */
 export class StatusBoard {
   problem: MirrorProblem | null = null;

@@ -173,6 +173,7 @@ export class NodeProcess implements ProcessControl {
       withdrawnNode: () => this.#withdrawnNode(),
       hasDiverged: () => this.#divergence() !== null,
       kv: () => this.#kv(),
+      metricsKey: () => this.#settings.metricsKey.key,
     });
     this.#readinessTimer = dependencies.clock.every(
       // With the default timers, this is a multiple of the tick, which shares its wake-ups.
@@ -253,6 +254,7 @@ export class NodeProcess implements ProcessControl {
       givenUpClusterIds: this.#dependencies.abandoned.givenUp,
       earlierClusterIds: this.#dependencies.abandoned.earlier,
       formatLimit: this.#settings.formatLimit.version,
+      metricsKey: this.#settings.metricsKey.key,
       outdatedStreams: this.#assigned?.transport.outdatedStreams ?? 0,
       holdsClients: this.#bar.isBarred && this.#restored.isFit,
       isCheckingRestore: this.#restored.isChecking,

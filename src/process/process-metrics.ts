@@ -1,4 +1,5 @@
 import type { Counter, Registry } from "prom-client";
+import type { MetricsIds } from "../api/tenants/metrics-ids.ts";
 import { MetricSet } from "../utils/metric-set.ts";
 import type { StorageSpace } from "../storage/types.ts";
 import type { Refusal } from "../fairness/fair-budget.ts";
@@ -34,6 +35,7 @@ export class ProcessMetrics {
      */
     readonly certificateExpiresAtMs?: () => number | undefined;
     readonly expiringClients: Pick<ExpiringClients, "earliestExpiryMs" | "list">;
+    readonly metricsIds: Pick<MetricsIds, "ofUser">;
     readonly version: string;
   }) {
     const { registry, storageUsage, storageSpace, leaseCount, revisions, watchCounts } =
@@ -55,7 +57,7 @@ export class ProcessMetrics {
       "When this member's certificate expires, in seconds since 1970; 0 if it has none",
       () => (dependencies.certificateExpiresAtMs?.() ?? 0) / 1000,
     );
-    const { expiringClients } = dependencies;
+    const { expiringClients, metricsIds } = dependencies;
     metrics.readGauge(
       "raft_tls_client_certificate_expiry_timestamp_seconds",
       "The earliest expiry among the certificates of connected clients, in seconds since 1970; missing if no client has shown one",
@@ -66,13 +68,16 @@ export class ProcessMetrics {
     );
     metrics.readGauge(
       "raft_tls_expiring_client_timestamp_seconds",
-      "When the certificate of a client expires, in seconds since 1970; only for clients that have connected with a certificate close to its expiry, for at most 100 of them, and for at least two minutes each; user is the certificate's common name, which can be empty",
+      "When the certificate of a client expires, in seconds since 1970; only for clients that have connected with a certificate close to its expiry, for at most 100 of them, and for at least two minutes each; user is the id of the certificate's common name, or else that name, which can be empty",
       {
         labels: ["user", "address"],
         read: () =>
           expiringClients
             .list()
-            .map(({ user, address, expiresAtMs }) => [{ user, address }, expiresAtMs / 1000]),
+            .map(({ user, address, expiresAtMs }) => [
+              { user: metricsIds.ofUser(user) ?? user, address },
+              expiresAtMs / 1000,
+            ]),
       },
     );
     metrics.readGauge(

@@ -6,6 +6,7 @@ import { NodeTls } from "../tls/node-tls.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { AdminTokens } from "../api/admin-token.ts";
+import { MetricsIds } from "../api/tenants/metrics-ids.ts";
 import { reportedMeters } from "../api/tenants/user-metrics.ts";
 import type { AnonymousCalls } from "../api/auth/auth-status.ts";
 import { createLogins, memberRevocations, revocationsOf } from "../api/auth/callers.ts";
@@ -110,6 +111,7 @@ interface PortParts extends ProcessParts {
   readonly hasDiverged: () => boolean;
   /** Returns the keys and users that the API reports on, or null if there are none. */
   readonly kv: () => KvStateMachine | null;
+  readonly metricsKey: () => string;
 }
 
 export function createTls(
@@ -169,7 +171,12 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
   const fairness = reportFairness({ registry, clock, logger });
   const watchHubs = createWatchHubs({ ...options, ...shares, memory }, fairness);
   const sampling = registerRuntimeMetrics(registry, clock);
+  const metricsIds = new MetricsIds({
+    key: parts.metricsKey,
+    auth: () => kv()?.auth.state ?? null,
+  });
   const metrics = createProcessMetrics({
+    metricsIds,
     registry,
     storage,
     kv,
@@ -181,7 +188,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
   registerHoldMetrics(registry, () => assigned()?.machine.shown.holds ?? null);
   const customMachine = () => assigned()?.machine.shown.observer ?? null;
   registerMachineMetrics(registry, () => customMachine()?.status() ?? null);
-  const meters = reportedMeters({ registry, fairness, machine: kv });
+  const meters = reportedMeters({ registry, fairness, metricsIds, machine: kv });
   const activity = new Activity({ clock, meters, hubs: watchHubs });
   const { retiredTokens, ...logins } = createLogins({ ...parts, running: () => running().served });
   const { memberAuth } = parts;
@@ -207,6 +214,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     hubs: watchHubs,
     anonymousCalls,
     meters,
+    metricsIds,
     activity,
   };
   // The services that read data out of a member that was taken out of service get that member's

@@ -1,3 +1,4 @@
+import type { MetricsIds } from "../api/tenants/metrics-ids.ts";
 import type { Registry } from "prom-client";
 import { WatchHubs } from "../api/watch/watch-hubs.ts";
 import type { FairBudgetDependencies } from "../fairness/fair-budget.ts";
@@ -44,6 +45,7 @@ export function createProcessMetrics(dependencies: {
   readonly kv: () => KvStateMachine | null;
   readonly hasDiverged: () => boolean;
   readonly tls: Pick<NodeTls, "status" | "expiringClients">;
+  readonly metricsIds: Pick<MetricsIds, "ofUser">;
   readonly watchHubs: WatchHubs;
   readonly version: string;
 }): ProcessMetrics {
@@ -59,6 +61,7 @@ export function createProcessMetrics(dependencies: {
     }),
     certificateExpiresAtMs: () => tls.status().credentials?.expiresAtMs,
     expiringClients: tls.expiringClients,
+    metricsIds: dependencies.metricsIds,
     leaseCount: () => kv()?.leases().size,
     revisions: () => {
       const machine = kv();

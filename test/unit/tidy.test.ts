@@ -119,6 +119,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     "model/closure.ts",
     "model/closure-texts.ts",
     "model/format-versions.ts",
+    "model/metrics-key.ts",
     "model/user-ranges.ts",
     "utils",
   ],

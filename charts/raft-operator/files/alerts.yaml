@@ -194,7 +194,8 @@ groups:
             The client at {{ $labels.address }} connects to RaftCluster
             {{ $labels.namespace }}/{{ $labels.raftcluster }} with a certificate for
             {{ $labels.user }} that expires at {{ $value | humanizeTimestamp }}. After that, it
-            cannot connect. Find its user with `kubectl get raftusers --all-namespaces`. If the
+            cannot connect. Find its user in the column METRICS-ID of
+            `kubectl get raftusers --all-namespaces --output=wide`. If the
             client has a copy of that user's Secret, copy the files again. Then restart the client.
           runbook_url: docs/reference/alerts.md#raftclientcertificateexpires
   - name: raft-operator

@@ -115,6 +115,11 @@ The release's own namespace may be created after this, by --create-namespace.
 {{- ternary $missing list (not (empty $found)) | toJson -}}
 {{- end -}}
 
+{{/* Whether the operator's metrics need a token. Reused values of an old release may lack the setting. */}}
+{{- define "raft-operator.authenticatesMetrics" -}}
+{{- if dig "authentication" true (.Values.metrics | default dict) }}true{{ end -}}
+{{- end -}}
+
 {{/* The operator's permissions in each namespace that it watches. Each verb is used. */}}
 {{- define "raft-operator.rules" -}}
 - apiGroups: [raft.crabmq.io]

@@ -50,7 +50,7 @@ spec:
             - --lease-name={{ include "raft-operator.fullname" . }}
             - --lease-namespace=$(POD_NAMESPACE)
             - --listen-http=[::]:8080
-            {{- if (.Values.metrics).authentication }}
+            {{- if (include "raft-operator.authenticatesMetrics" .) }}
             - --metrics-authentication=true
             {{- end }}
             - --workers={{ .Values.workers }}

@@ -117,18 +117,57 @@ spec:
       path: /metrics
       # Metrics of a cluster have its namespace, not the operator's.
       honorLabels: true
-      {{- if and (.Values.metrics).authentication .Values.rbac.create }}
+      {{- if and (include "raft-operator.authenticatesMetrics" .) .Values.rbac.create }}
       # Not a file: the Prometheus operator may forbid those.
       authorization:
         credentials:
           name: "{{ $name }}-metrics-reader"
           key: token
-      {{- else if (.Values.metrics).authentication }}
+      {{- else if (include "raft-operator.authenticatesMetrics" .) }}
       bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token
       {{- end }}
       relabelings:
         - targetLabel: job
           replacement: raft-operator
+{{- if and (include "raft-operator.authenticatesMetrics" .) .Values.rbac.create }}
+---
+# For the ServiceMonitor. It has no other right, because the port of the metrics has no TLS.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "{{ $name }}-metrics-reader"
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- $labels | nindent 4 }}
+automountServiceAccountToken: false
+---
+# Kubernetes adds the token.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: "{{ $name }}-metrics-reader"
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- $labels | nindent 4 }}
+  annotations:
+    kubernetes.io/service-account.name: "{{ $name }}-metrics-reader"
+type: kubernetes.io/service-account-token
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "{{ $name }}-metrics-reader"
+  labels:
+    {{- $labels | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: "{{ $name }}-metrics-reader"
+subjects:
+  - kind: ServiceAccount
+    name: "{{ $name }}-metrics-reader"
+    namespace: {{ .Release.Namespace | quote }}
+{{- end }}
 {{- end }}
 {{- if $monitoring.prometheusRule }}
 ---

@@ -1,4 +1,4 @@
-{{- if and .Values.rbac.create (.Values.metrics).authentication }}
+{{- if and .Values.rbac.create (include "raft-operator.authenticatesMetrics" .) }}
 {{- $name := include "raft-operator.fullname" . }}
 {{- $labels := include "raft-operator.labels" . }}
 # Reviews belong to no namespace, so no Role can allow them.
@@ -41,43 +41,4 @@ metadata:
 rules:
   - nonResourceURLs: [/metrics]
     verbs: [get]
-{{- if (.Values.monitoring).serviceMonitor }}
----
-# For the ServiceMonitor. It has no other right, because the port of the metrics has no TLS.
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: "{{ $name }}-metrics-reader"
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- $labels | nindent 4 }}
-automountServiceAccountToken: false
----
-# Kubernetes adds the token.
-apiVersion: v1
-kind: Secret
-metadata:
-  name: "{{ $name }}-metrics-reader"
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- $labels | nindent 4 }}
-  annotations:
-    kubernetes.io/service-account.name: "{{ $name }}-metrics-reader"
-type: kubernetes.io/service-account-token
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: "{{ $name }}-metrics-reader"
-  labels:
-    {{- $labels | nindent 4 }}
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: ClusterRole
-  name: "{{ $name }}-metrics-reader"
-subjects:
-  - kind: ServiceAccount
-    name: "{{ $name }}-metrics-reader"
-    namespace: {{ .Release.Namespace | quote }}
-{{- end }}
 {{- end }}

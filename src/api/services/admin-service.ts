@@ -182,6 +182,7 @@ function toStatusResponse(
     diskBytes: status.diskBytes,
     spaceShortage: status.spaceShortage ?? "",
     historyBounds: status.historyBounds,
+    metricsKey: status.metricsKey ?? "",
     restartReason: status.restartReason ?? "",
     givenUpClusterIds: [...status.givenUpClusterIds],
     holdsClients: status.holdsClients ?? false,

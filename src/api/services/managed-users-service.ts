@@ -28,6 +28,7 @@ import { type ProposedCommand, proposeCommand } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { afterWrite, rejectionError, toRaftStatus } from "../status.ts";
+import type { MetricsIds } from "../tenants/metrics-ids.ts";
 import {
   checkLimits,
   checkManagedUser,
@@ -48,12 +49,13 @@ const REVOKED_AT_ONCE = 256;
 export interface ManagedUsersDependencies {
   readonly access: Pick<NodeAccess, "running">;
   readonly passwords: Pick<Passwords, "hash" | "isRight">;
+  readonly metricsIds: MetricsIds;
 }
 
 export const registration: ServiceRegistration = {
   port: "admin",
-  create: ({ access, fairness }) =>
-    createManagedUsersService({ access, passwords: new Passwords(fairness) }),
+  create: ({ access, fairness, metricsIds }) =>
+    createManagedUsersService({ access, metricsIds, passwords: new Passwords(fairness) }),
 };
 
 /**
@@ -231,6 +233,7 @@ class ManagedUsersService {
     const wanted = request.name;
     const state = await this.#read(context);
     const { machine } = runningKv(this.#dependencies.access);
+    const { metricsIds } = this.#dependencies;
     const names = wanted === "" ? [...state.users.keys()].toSorted() : [wanted];
     const userOf = new Map(names.map((name) => [prefixOf(state.users.get(name)), name]));
     const prefixes = [...state.tenants.keys()].filter((one) => wanted === "" || userOf.has(one));
@@ -252,8 +255,13 @@ class ManagedUsersService {
           storedBytes: bytes ?? 0,
           isCounted: bytes !== null,
           closedReasons,
+          metricsId: metricsIds.ofTenant(keyPrefix) ?? "",
           ...closed,
         };
+      }),
+      metricsIds: names.flatMap((userName) => {
+        const id = metricsIds.ofUser(userName);
+        return id === null ? [] : [{ userName, id }];
       }),
       defaultLimits: state.defaultLimits,
       login: wanted === "" ? null : await this.#loginOf(request, state, context),

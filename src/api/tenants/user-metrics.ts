@@ -1,6 +1,7 @@
 import type { Gauge, Registry } from "prom-client";
 import { MetricSet, type Series } from "../../utils/metric-set.ts";
 import { prefixOf } from "../../state-machine/kv/auth/managed-users.ts";
+import type { MetricsIds } from "./metrics-ids.ts";
 import { UserMeters, type UserMetersDependencies, type UserReading } from "./user-meters.ts";
 
 /**
@@ -8,11 +9,18 @@ import { UserMeters, type UserMetersDependencies, type UserReading } from "./use
  * and limits.
  */
 export function reportedMeters(
-  dependencies: UserMetersDependencies & { readonly registry: Registry },
+  dependencies: UserMetersDependencies & {
+    readonly registry: Registry;
+    readonly metricsIds: MetricsIds;
+  },
 ): UserMeters {
   const meters = new UserMeters(dependencies);
-  registerMeters(dependencies.registry, meters);
-  registerRetained(dependencies.registry, dependencies.machine);
+  const { registry, machine, metricsIds } = dependencies;
+  registerMeters(registry, {
+    read: () =>
+      meters.read().map((user) => ({ ...user, name: metricsIds.ofUser(user.name) ?? user.name })),
+  });
+  registerRetained(registry, machine, metricsIds);
   return meters;
 }
 
@@ -20,10 +28,11 @@ export function reportedMeters(
 export function registerRetained(
   registry: Registry,
   running: UserMetersDependencies["machine"],
+  metricsIds: Pick<MetricsIds, "ofTenant">,
 ): Gauge {
   return new MetricSet(registry).readGauge(
     "raft_tenant_retained_bytes",
-    "Bytes that a deleted tenant has left behind, including history. `raftctl tenant delete` removes them.",
+    "Bytes that a deleted tenant has left behind, including history. `raftctl tenant delete` removes them. The label is the tenant's id, or else its key prefix.",
     {
       labels: ["prefix"],
       read: () => {
@@ -35,7 +44,10 @@ export function registerRetained(
         const live = new Set([...users.values()].map(prefixOf));
         return [...tenants.keys()]
           .filter((prefix) => !live.has(prefix))
-          .map((prefix) => [{ prefix }, machine.storedBytes(prefix)]);
+          .map((prefix) => [
+            { prefix: metricsIds.ofTenant(prefix) ?? prefix },
+            machine.storedBytes(prefix),
+          ]);
       },
     },
   );

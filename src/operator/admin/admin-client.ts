@@ -14,6 +14,7 @@ import type { TlsPolicy } from "../../tls/policy.ts";
 import { type RevokedName, revokedNamesIn } from "../../tls/revoked-names.ts";
 import type { AuthMode } from "../crd/api-types.ts";
 import type { ClosedAs } from "../crd/closed-cluster.ts";
+import { isMetricsKey } from "../../model/metrics-key.ts";
 import type { HistoryBounds } from "../crd/compaction.ts";
 import type { UserLimits } from "../crd/user-limits.ts";
 import { encodeSettings, type MemberSettings } from "./member-settings.ts";
@@ -127,6 +128,8 @@ export type NodeStatus =
       readonly formatVersionMax: number;
       /** How many old revisions of keys the node keeps, by age and by count. */
       readonly historyBounds?: HistoryBounds;
+      /** The secret for the ids in the node's metrics. It is absent if they show names. */
+      readonly metricsKey?: string;
       /** Why the node should be restarted when the cluster can spare it, or an empty string. */
       readonly restartReason: string;
       /**
@@ -697,6 +700,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     ...(answer.formatVersionUsed === 0 ? {} : { formatVersion: answer.formatVersionUsed }),
     formatVersionMax: answer.formatVersionMax,
     formatAllowed: Math.min(answer.formatVersionMax, answer.formatVersionLimit || Infinity),
+    ...(isMetricsKey(answer.metricsKey) ? { metricsKey: answer.metricsKey } : {}),
     restartReason: answer.restartReason,
     ...(answer.givenUpClusterIds.length === 0
       ? {}

@@ -48,6 +48,8 @@ export interface ListedTenant {
   readonly storedBytes: number | null;
   /** The limits in force, where 0 means no limit. Retained data has none. */
   readonly limits: UserLimits | null;
+  /** The tenant's id in the metrics. It is absent if they show the names. */
+  readonly metricsId?: string;
 }
 
 type ClosedFields = Pick<ListedTenant, "closedAs" | "closedReasons">;
@@ -67,6 +69,8 @@ export interface StoredUser extends ClosedFields {
   readonly storedBytes: number | null;
   /** The user's key prefix. It is absent unless the user is a tenant. */
   readonly keyPrefix?: string;
+  /** The user's id in the metrics. It is absent if they show the names. */
+  readonly metricsId?: string;
   /** What the user may do. It is absent unless the user exists. */
   readonly declared?: Pick<ManagedUser, "access" | "keyPrefix" | "ranges" | "limits" | "command">;
   /**
@@ -174,7 +178,7 @@ export class UserAdminClient implements UserAdmin {
       options,
     );
     const ownLimits = new Map(users.map(({ name, limits }) => [name, limits]));
-    return tenants.map(({ keyPrefix, userName, storedBytes, isCounted, ...closure }) => {
+    return tenants.map(({ keyPrefix, userName, storedBytes, isCounted, metricsId, ...closure }) => {
       const user = userName || null;
       const limit = (name: keyof UserLimits): number =>
         ownLimits.get(user)?.[name] || defaultLimits?.[name] || 0;
@@ -182,6 +186,7 @@ export class UserAdminClient implements UserAdmin {
         keyPrefix: keyPrefix ?? "",
         user,
         ...closedFieldsOf(closure),
+        ...(metricsId ? { metricsId } : {}),
         storedBytes: isCounted === true ? (storedBytes ?? 0) : null,
         limits:
           user === null
@@ -195,13 +200,26 @@ export class UserAdminClient implements UserAdmin {
     });
   }
 
+  /**
+   * Returns each user's id in the metrics, or an empty list if the metrics show the names.
+   *
+   * @throws AdminError
+   */
+  async listMetricsIds(
+    target: AdminTarget,
+    options: AdminCallOptions,
+  ): Promise<readonly { readonly user: string; readonly metricsId: string }[]> {
+    const { metricsIds } = await this.#call(target, MANAGED_USERS.ListUsers, {}, options);
+    return metricsIds.map(({ userName, id }) => ({ user: userName ?? "", metricsId: id ?? "" }));
+  }
+
   async readUser(
     target: AdminTarget,
     name: string,
     { password = "", ...options }: ReadUserOptions,
   ): Promise<StoredUser> {
     const request = { name, password };
-    const { users, tenants, login } = await this.#call(
+    const { users, tenants, login, metricsIds } = await this.#call(
       target,
       MANAGED_USERS.ListUsers,
       request,
@@ -209,7 +227,9 @@ export class UserAdminClient implements UserAdmin {
     );
     const user = users.find((one) => one.name === name);
     const tenant = tenants.find((one) => one.userName === name);
+    const metricsId = metricsIds.find((one) => one.userName === name)?.id;
     return {
+      ...(metricsId ? { metricsId } : {}),
       exists: user !== undefined,
       validFromMs: (user?.certificatesNotBeforeSeconds ?? 0) * 1000,
       storedBytes: tenant?.isCounted === true ? (tenant.storedBytes ?? 0) : null,

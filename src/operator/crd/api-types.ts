@@ -549,6 +549,8 @@ export interface RaftClusterStatus {
    * `spec.compaction` sets none.
    */
   readonly compaction?: { readonly maxAgeSeconds: number; readonly maxRevisions: number };
+  /** The secret from which the members compute the ids of users in their metrics. */
+  readonly metricsKey?: string;
   /** The cluster's TLS state. It is only present if the nodes have certificates. */
   readonly tls?: TlsRecord;
   /**

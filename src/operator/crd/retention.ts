@@ -1,7 +1,8 @@
 import type { RaftCluster, RaftClusterStatus } from "./api-types.ts";
 
 /** What is kept of a cluster's status, so that a later RaftCluster on its volumes can continue. */
-export interface RetainedStatus extends Pick<RaftClusterStatus, "compaction" | "abandoned"> {
+export interface RetainedStatus
+  extends Pick<RaftClusterStatus, "compaction" | "metricsKey" | "abandoned"> {
   /** Every id that the cluster has had. A recovery or a restore gives it a new one. */
   readonly clusterIDs: readonly string[];
 }
@@ -52,9 +53,11 @@ export function retainedOf(
   before?: RetainedStatus,
 ): RetainedStatus {
   const { compaction = before?.compaction, abandoned = before?.abandoned } = status ?? {};
+  const metricsKey = status?.metricsKey ?? before?.metricsKey;
   return {
     clusterIDs: distinct([...(before?.clusterIDs ?? []), ...clusterIdsIn(status)]),
     ...(compaction === undefined ? {} : { compaction }),
+    ...(metricsKey === undefined ? {} : { metricsKey }),
     ...(abandoned === undefined ? {} : { abandoned }),
   };
 }

@@ -6,6 +6,7 @@ import type { AdminApi } from "../admin/admin-client.ts";
 import type { RaftClusterStatus } from "../crd/api-types.ts";
 import { askSecurely, notDialled, type PodAnswer } from "./ask-pod.ts";
 import { historyBoundsOf, holdPolicyOf, isCompactionAsked } from "../crd/compaction.ts";
+import { userLabelsOf } from "../crd/metrics-key.ts";
 import type { CompleteBackup, HostObservation, PodObservation } from "./host.ts";
 import type { MemberSettings } from "../admin/member-settings.ts";
 import type { RestoreObservation } from "./restore-host.ts";
@@ -165,6 +166,7 @@ function settingsOf(seen: Look): MemberSettings {
     tlsPolicy: spec.paused ? undefined : status?.tls?.policy,
     historyBounds: hasNewSettings ? historyBoundsOf(cluster) : undefined,
     formatLimit: spec.paused ? undefined : { version: formatLimitOf(spec) ?? 0 },
+    userLabels: spec.paused ? undefined : userLabelsOf(cluster),
     holdPolicy: spec.paused ? undefined : holdPolicyOf(cluster),
     historyBoundsAreDefault: hasNewSettings ? !isCompactionAsked(spec) : undefined,
     // The schedule of data integrity checks is sent to the nodes even if `spec.integrityChecks` is

@@ -1,3 +1,4 @@
+import { isMetricsKey } from "../../model/metrics-key.ts";
 import { integerAt, listAt, parseJson, textAt, valueAt } from "../../utils/json.ts";
 import type { AbandonedStatus } from "../crd/api-types.ts";
 import { CLUSTER_ID_ANNOTATION, RETAINED_ANNOTATION } from "../crd/names.ts";
@@ -34,6 +35,7 @@ export function recordOn({ metadata: { annotations } }: KubeObject): SecretRecor
   const value = parseJson(annotations?.[RETAINED_ANNOTATION] ?? "null");
   const maxAgeSeconds = integerAt(value, "compaction", "maxAgeSeconds");
   const maxRevisions = integerAt(value, "compaction", "maxRevisions");
+  const metricsKey = textAt(value, "metricsKey") ?? "";
   const abandoned = valueAt(value, "abandoned");
   return {
     resourceUid: textAt(value, "uid") ?? "",
@@ -42,6 +44,7 @@ export function recordOn({ metadata: { annotations } }: KubeObject): SecretRecor
       ...(maxAgeSeconds === null || maxRevisions === null
         ? {}
         : { compaction: { maxAgeSeconds, maxRevisions } }),
+      ...(isMetricsKey(metricsKey) ? { metricsKey } : {}),
       ...(abandoned === undefined ? {} : { abandoned: toAbandoned(abandoned) }),
     },
   };

@@ -10,6 +10,7 @@ import {
   isBounded,
   isCompactionAsked,
 } from "../crd/compaction.ts";
+import { newMetricsKey } from "../crd/metrics-key.ts";
 import type { StepFailure } from "../verdicts/step-failure.ts";
 import type { PodObservation } from "../facts/host.ts";
 import { planDeletion } from "./deletion.ts";
@@ -633,6 +634,7 @@ function reserveBootstrap(
     clusterID: facts.context.newClusterId,
     nextNodeID: String(nodeId + 1),
     compaction: compactionOfNewCluster(facts.observation.cluster.spec),
+    ...newMetricsKey(facts.observation.adminToken, facts.context.newClusterId),
     operation: {
       type: "Bootstrap",
       nodeID: String(nodeId),
@@ -700,6 +702,7 @@ function decided(
     | "clusterID"
     | "nextNodeID"
     | "compaction"
+    | "metricsKey"
     | "operation"
     | "joinTimeout"
     | "move"

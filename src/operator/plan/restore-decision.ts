@@ -32,7 +32,7 @@ export interface RestoreRecord {
   readonly kind: "record";
   readonly fields: Pick<
     RaftClusterStatus,
-    "clusterID" | "nextNodeID" | "operation" | "members" | "abandoned" | "compaction"
+    "clusterID" | "nextNodeID" | "operation" | "members" | "abandoned" | "compaction" | "metricsKey"
   > & { readonly restore: RestoreStatus };
   readonly events: readonly ClusterEvent[];
   /** The clusters that must be listed as abandoned before the status is written. */

@@ -129,7 +129,7 @@ function stopProcesses(facts: RestoreFacts, ordinal: number): RestoreDecision | 
 function reserveNew(facts: RestoreFacts, place: Partial<RestoreStatus>): RestoreRecord {
   const { cluster, pods, volumes, retained } = facts.observation;
   // A resource that was created again has not adopted the old cluster, nor taken its settings.
-  const { compaction } =
+  const { compaction, metricsKey } =
     cluster.status?.clusterID === undefined
       ? retainedFor(retained, facts.restore.replacedClusterID)
       : {};
@@ -147,6 +147,7 @@ function reserveNew(facts: RestoreFacts, place: Partial<RestoreStatus>): Restore
       nextNodeID: String(Number(nodeID) + 1),
       members: [],
       ...(compaction && { compaction }),
+      ...(metricsKey && { metricsKey }),
       operation: { type: "Bootstrap", nodeID, ordinal, storeID, startedAt: rfc3339(facts.nowMs) },
       abandoned: {
         clusterIDs,

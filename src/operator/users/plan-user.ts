@@ -325,6 +325,7 @@ function reportInForce(facts: ReachedFacts, fields: RaftUserStatus): UserStep {
     fields: {
       ...fields,
       secretName,
+      metricsID: leader.stored.metricsId ?? userNameOf(user),
       limits,
       ...(storedBytes === null ? {} : { storedBytes }),
       ...(rotationID === null ? {} : { rotationID }),

@@ -16,6 +16,8 @@ import { openMove } from "../members/move.ts";
 import { maySkipOrdinals } from "../members/ordinals.ts";
 import { replacementRecords } from "../members/replacement-records.ts";
 import { selectorText } from "../crd/names.ts";
+import { keptMetricsKey } from "../crd/metrics-key.ts";
+import { assignedPods } from "../members/identity.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { passedRevision } from "../facts/passed-revision.ts";
 import { isSuspending } from "./suspended.ts";
@@ -89,6 +91,10 @@ export function computeStatus(
     ...(passed === undefined ? {} : { passedRevision: passed }),
     ...(before.nextNodeID === undefined ? {} : { nextNodeID: before.nextNodeID }),
     ...(before.compaction === undefined ? {} : { compaction: before.compaction }),
+    ...keptMetricsKey(
+      observation,
+      assignedPods(observation).map(({ node }) => node),
+    ),
     ...(tls === undefined ? {} : { tls }),
     ...(auth === undefined ? {} : { auth }),
     ...(before.backup === undefined ? {} : { backup: before.backup }),

@@ -4,6 +4,7 @@ import type { Logger } from "../../utils/logger.ts";
 import { HistorySetting } from "../chores/history-setting.ts";
 import { FormatLimit } from "./format-limit.ts";
 import type { NodeProcessOptions } from "../options.ts";
+import { StoredMetricsKey } from "./stored-metrics-key.ts";
 import { StoredRevocations } from "./stored-revocations.ts";
 import { StoredSettings } from "./stored-settings.ts";
 
@@ -13,11 +14,12 @@ export class OwnerSettings {
   readonly formatLimit: FormatLimit;
   readonly stored: StoredSettings;
   readonly revocations: StoredRevocations;
+  readonly metricsKey: StoredMetricsKey;
   scaleCommand: string | null = null;
 
   readonly effects: Pick<
     SettingEffects,
-    "scaleCommand" | "history" | "holdPolicy" | "formatLimit"
+    "scaleCommand" | "history" | "holdPolicy" | "formatLimit" | "metricsKey"
   > = {
     scaleCommand: (command) => {
       this.scaleCommand = command;
@@ -27,6 +29,7 @@ export class OwnerSettings {
       this.history.holdPolicy = policy;
     },
     formatLimit: (version) => this.formatLimit.set(version),
+    metricsKey: (key) => this.metricsKey.set(key),
   };
 
   constructor(
@@ -42,6 +45,7 @@ export class OwnerSettings {
     this.formatLimit = new FormatLimit(options, dependencies);
     this.stored = new StoredSettings(options, dependencies);
     this.revocations = new StoredRevocations(options, dependencies);
+    this.metricsKey = new StoredMetricsKey(options, dependencies);
   }
 
   /** The stored settings, which a member applies before it opens its ports. */
@@ -50,6 +54,7 @@ export class OwnerSettings {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.formatLimit.close(), this.stored.close(), this.revocations.close()]);
+    const files = [this.formatLimit, this.stored, this.revocations, this.metricsKey];
+    await Promise.all(files.map((file) => file.close()));
   }
 }

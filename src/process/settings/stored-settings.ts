@@ -18,8 +18,9 @@ type Stored = Omit<
   | "abandonedClusterIds"
   | "replacedClusterId"
   | "admittedClusterId"
-  // Revocations have a file of their own, because they hold whatever the member's options are.
+  // These settings have files of their own, because they hold whatever the member's options are.
   | "revokedNames"
+  | "metricsKey"
   // The IP addresses of pods are only true for the moment. With stored ones, a copy of the volume
   // in another Kubernetes cluster would connect to the original members.
   | "peerPlaces"

@@ -2,6 +2,8 @@ import { X509Certificate } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createCopy } from "../../support/copied-resource.ts";
 import { AUTH, KV, LEASE } from "../../../src/gen/methods.ts";
+import { raft } from "../../../src/gen/proto.js";
+import { pageText } from "../../support/fetch-page.ts";
 import { issueLeaf } from "../../../src/operator/cluster-certificates/issue.ts";
 import { eventually } from "../../support/eventually.ts";
 import { closeAsStandby, openStandby } from "../../support/whole-gate.ts";
@@ -48,6 +50,23 @@ describe("a managed user without a RaftUser", () => {
 });
 
 describe("a RaftUser", () => {
+  it("shows the label that it has in the members' metrics", async () => {
+    await using own = await startSharedNode();
+    const world = await UserWorld.start(own);
+    await world.create("default/app");
+    expect(world.status("default/app").metricsID).toBe("default/app");
+
+    const userLabels = { metricsKey: "1".repeat(32) };
+    const request = raft.v1.StatusRequest.encode({ userLabels }).finish();
+    await own.process.admin("Status", request, () => true);
+    await world.reconcile("default/app");
+
+    const { metricsID } = world.status("default/app");
+    expect(metricsID).toMatch(/^[\da-f]{12}$/);
+    const page = await pageText(`http://${own.process.addresses.http}/metrics`);
+    expect(page).toContain(`raft_user_watches{user="${metricsID}"}`);
+  });
+
   it("waits without a warning while a mirror copies the users of its cluster", async () => {
     await using own = await startSharedNode();
     const world = await UserWorld.start(own);

@@ -318,7 +318,7 @@ describe.skipIf(HELM === null)("the chart (needs helm)", () => {
     expect(only(limited, "Pod").metadata.labels).toMatchObject(matchLabels);
   });
 
-  it("has the rights to authenticate readers of its metrics only if it does", () => {
+  it("authenticates readers of its metrics by default, and has the rights only if it does", () => {
     const values = { watchNamespaces: ["a"], rbac: { aggregateToDefaultRoles: false } };
     const rightsOf = (objects: readonly Rendered[]): unknown =>
       objects.flatMap(({ kind, metadata, rules }) =>
@@ -326,8 +326,8 @@ describe.skipIf(HELM === null)("the chart (needs helm)", () => {
       );
     const option = "--metrics-authentication=true";
 
-    const without = render(values);
-    const authenticating = render({ ...values, metrics: { authentication: true } });
+    const without = render({ ...values, metrics: { authentication: false } });
+    const authenticating = render(values);
 
     expect(rightsOf(without)).toEqual([]);
     expect(podTemplate(without).spec.containers[0]!.args).not.toContain(option);
@@ -403,7 +403,7 @@ describe.skipIf(HELM === null)("the chart (needs helm)", () => {
   });
 
   it("gives the ServiceMonitor a token that may read the metrics and nothing else", () => {
-    const values = { metrics: { authentication: true }, monitoring: { serviceMonitor: true } };
+    const values = { monitoring: { serviceMonitor: true } };
     const objects = render(values);
     const name = "demo-raft-operator-metrics-reader";
     const named = objects.filter(({ metadata }) => metadata.name === name);

@@ -224,6 +224,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
     appProtocol: "tcp",
     advertisedAddress: "db.example.com:2379",
   },
+  metrics: { userLabels: "Names" },
   networkPolicy: {
     metrics: [
       {
@@ -251,6 +252,7 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
   image: "x",
   nodeImages: { repository: "x", architectures: ["amd64"] },
   clusterID: "x",
+  metricsKey: "0123456789abcdef0123456789abcdef",
   passedRevision: 3_000_000_000_000,
   formatVersion: 13,
   nextNodeID: "2",

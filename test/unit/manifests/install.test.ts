@@ -106,7 +106,7 @@ describe("manifests/install.yaml", () => {
     const rules = installed
       .filter(({ kind }) => kind === "ClusterRole" || kind === "Role")
       .flatMap(({ rules }) => rules ?? []);
-    const known = Object.keys(granted(rules));
+    const known = Object.keys(granted(rules.filter((rule) => !("nonResourceURLs" in rule))));
 
     for (const { group, plural } of Object.values(kinds)) {
       expect(known).toContain(`${group}/${plural}`);

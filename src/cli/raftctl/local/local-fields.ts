@@ -50,6 +50,7 @@ export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ...applying("spec.membership", "promotionMaxLagEntries joinTimeoutSeconds"),
   ...applying("spec.membership.autoReplace", "failingDisks unreachableAfterSeconds"),
   ...applying("spec.compaction", "maxAgeSeconds maxRevisions maxReaderLagSeconds"),
+  ...applying("spec.metrics", "userLabels"),
   ...applying("spec.integrityChecks", "intervalSeconds bytesPerSecond"),
   ...applying("spec.tls", "secretName additionalNames peers.enabled"),
   ...applying("spec.tls.client", "mode certificates authoritySecretName otherSiteSecretName"),

@@ -16,6 +16,7 @@ import { listenAddress, serveStatusPages } from "../shell/status-pages.ts";
 import { connectSource } from "../../../mirror/adapters/grpc-source.ts";
 import { GrpcStore } from "../../../mirror/adapters/grpc-store.ts";
 import { MemberLink } from "../../../mirror/adapters/member-link.ts";
+import { withoutTenantNames } from "../../../mirror/mirror-status.ts";
 import {
   passwordWarning,
   SOURCE_ADVICE,
@@ -74,7 +75,7 @@ export async function mirror(context: CommandContext): Promise<ExitCode> {
     copied: (bytes) => metrics.copiedBytesTotal.inc(bytes),
   });
   await using pages = await serveStatusPages(address, {
-    status: () => running.status(),
+    status: () => withoutTenantNames(running.status(), [tenant, target.tenant]),
     updateMetrics: () => metrics.set(running.status()),
     registry,
     terminal,

@@ -14,18 +14,26 @@ const HEADINGS = [
   "STORAGE LIMIT",
   "WATCH LIMIT",
   "CALLS/S LIMIT",
+  "METRICS ID",
 ];
 
 /** Runs `raftctl tenant list`, which also shows the data that deleted tenants have left behind. */
 export async function tenantList(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
   return await withAdminMember(context, async ({ endpoint, options }) => {
-    const tenants = await new UserAdminClient().listTenants(endpoint, options);
+    const admin = new UserAdminClient();
+    const tenants = await admin.listTenants(endpoint, options);
+    const listed = new Set(tenants.map(({ user }) => user));
+    // Users of etcd's API have no RaftUser, so nothing else translates their ids.
+    const ids = await admin.listMetricsIds(endpoint, options);
+    const otherUsers = ids.filter(({ user }) => !listed.has(user));
     if (command.flags.has("json")) {
-      terminal.out(
-        JSON.stringify({ tenants: tenants.map((one) => ({ ...one, state: stateOf(one) })) }),
-      );
-    } else if (tenants.length === 0) {
+      const withStates = tenants.map((one) => ({ ...one, state: stateOf(one) }));
+      const others = otherUsers.length === 0 ? {} : { otherUsers };
+      terminal.out(JSON.stringify({ tenants: withStates, ...others }));
+      return EXIT_CODE.ok;
+    }
+    if (tenants.length === 0) {
       terminal.out("the cluster has no tenants");
     } else {
       terminal.out(table([HEADINGS, ...tenants.map(rowOf)]).join("\n"));
@@ -34,6 +42,10 @@ export async function tenantList(context: CommandContext): Promise<ExitCode> {
           terminal.note(closureText(closedReasons, user ?? keyPrefix, context.invocation));
         }
       }
+    }
+    if (otherUsers.length > 0) {
+      const rows = otherUsers.map(({ user, metricsId }) => [user, metricsId]);
+      terminal.out(["", ...table([["OTHER USER", "METRICS ID"], ...rows])].join("\n"));
     }
     return EXIT_CODE.ok;
   });
@@ -57,5 +69,6 @@ function rowOf(tenant: ListedTenant): readonly string[] {
     limit(limits?.storageBytes, bytesText),
     limit(limits?.watches),
     limit(limits?.callsPerSecond),
+    tenant.metricsId ?? "-",
   ];
 }

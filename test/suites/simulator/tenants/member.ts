@@ -2,6 +2,7 @@ import { Metadata } from "@grpc/grpc-js";
 import { etcdClusterId } from "../../../../src/api/response-header.ts";
 import { registration as spaces } from "../../../../src/api/services/keyspaces-service.ts";
 import { createManagedUsersService } from "../../../../src/api/services/managed-users-service.ts";
+import { MetricsIds } from "../../../../src/api/tenants/metrics-ids.ts";
 import { callFailed } from "../../../../src/etcd-client/call-failure.ts";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";
@@ -64,6 +65,7 @@ export class Member {
     this.#services = [
       spaces.create(environment as unknown as Parameters<typeof spaces.create>[0]),
       createManagedUsersService({
+        metricsIds: new MetricsIds({ key: () => "", auth: () => null }),
         access,
         passwords: {
           hash: async (password) => world.unique("").padStart(SALT_LENGTH, "0") + password,

@@ -6,6 +6,7 @@ import { authenticate } from "../../../../src/api/pipeline/authenticate.ts";
 import { createPipelines } from "../../../../src/api/pipeline/pipelines.ts";
 import { GrpcHealth } from "../../../../src/api/services/grpc-health.ts";
 import { createPortServices } from "../../../../src/api/services/port-services.ts";
+import { MetricsIds } from "../../../../src/api/tenants/metrics-ids.ts";
 import { FairBudget } from "../../../../src/fairness/fair-budget.ts";
 import { reflectionServices } from "../../../../src/api/services/reflection.ts";
 import type { ServiceEnvironment } from "../../../../src/api/service-environment.ts";
@@ -79,6 +80,7 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
     anonymousCalls: new AnonymousCalls(),
     meters: { of: () => null, partyOf: () => null, valueBytes: () => 0 },
     fairness: fakeFairness(new ManualClock()),
+    metricsIds: new MetricsIds({ key: () => "", auth: () => null }),
     activity: { measure: refuse("the activity was asked") },
     ...facts,
   };

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { userLabelsOf } from "../../../../src/operator/crd/metrics-key.ts";
 import { RECORD_ANNOTATION } from "../../../../src/operator/crd/record.ts";
 import { retainedOf } from "../../../../src/operator/crd/retention.ts";
 import type { ProtectionCheck } from "../../../../src/operator/facts/protection.ts";
@@ -49,6 +50,51 @@ describe("a cluster that is created again on its volumes", () => {
     expectReady(world, [3, 4, 5]);
     expect(world.current().status).toMatchObject({ clusterID, abandoned });
     expect([...world.pods.keys()].toSorted((one, other) => one - other)).toEqual([3, 4, 5]);
+  });
+});
+
+describe("the key for the ids in a cluster's metrics", () => {
+  const keyOf = (world: FakeWorld): string | undefined => world.current().status?.metricsKey;
+
+  it("is chosen at the founding, and lasts as long as the volumes", async () => {
+    const world = await startCluster(3);
+    const metricsKey = keyOf(world);
+    expect(metricsKey).toMatch(/^[\da-f]{32}$/);
+    expect(userLabelsOf(world.current())).toEqual({ metricsKey });
+
+    await recreate(world);
+
+    expect(keyOf(world)).toBe(metricsKey);
+  });
+
+  it("is taken from the members if every record of it is lost", async () => {
+    const world = await startCluster(3);
+    const metricsKey = "7".repeat(32);
+    world.amendStatus = (answer) => ({ ...answer, metricsKey });
+    world.setStatus({});
+
+    await settle(world);
+
+    expect(keyOf(world)).toBe(metricsKey);
+  });
+
+  it("is given to an existing cluster only when its spec asks for ids", async () => {
+    const world = await startCluster(3);
+    const { metricsKey: _key, ...older } = world.current().status ?? {};
+    world.setStatus(older);
+    const choose = async (userLabels: "IDs" | "Names"): Promise<void> => {
+      const cluster = world.current();
+      world.cluster = { ...cluster, spec: { ...cluster.spec, metrics: { userLabels } } };
+      await settle(world);
+    };
+
+    await recreate(world);
+    expect(userLabelsOf(world.current())).toBeUndefined();
+
+    await choose("IDs");
+    expect(userLabelsOf(world.current())?.metricsKey).toHaveLength(32);
+    await choose("Names");
+    expect(userLabelsOf(world.current())).toEqual({ metricsKey: "" });
   });
 });
 
