@@ -23,6 +23,8 @@ export interface SavedMachine {
   readonly module?: string;
   /** A hash of the indexes of that version. It is missing if there are none. */
   readonly indexes?: string;
+  /** Whether the cluster refused anonymous clients. Backups of 0.7.0 do not record that. */
+  readonly requiresLogin?: boolean;
 }
 
 /** Returns a form of a module's file name that is safe to print and fits a snapshot's header. */
@@ -42,7 +44,14 @@ export function parseSavedMachine(value: unknown): SavedMachine | null {
   const isNamed = typeof module === "string" && MODULE_NAME.test(module);
   const indexes = field("indexes");
   const hasIndexes = typeof indexes === "string";
-  return { kind, rulesVersion, ...(isNamed && { module }), ...(hasIndexes && { indexes }) };
+  const requiresLogin = field("requiresLogin");
+  return {
+    kind,
+    rulesVersion,
+    ...(isNamed && { module }),
+    ...(hasIndexes && { indexes }),
+    ...(typeof requiresLogin === "boolean" && { requiresLogin }),
+  };
 }
 
 /** Describes a state machine, as in "the row state machine queue.js with rules of version 2". */

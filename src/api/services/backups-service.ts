@@ -4,6 +4,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, streamMethod, unaryMethod } from "../../grpc/rpc.ts";
 import { type Clock, yieldToIo } from "../../utils/clock.ts";
 import type { AdminToken } from "../admin-token.ts";
+import type { MemberAuth } from "../auth/member-auth.ts";
 import { tellTimeIfAsked } from "../maintenance/tell-time.ts";
 import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "../maintenance/snapshot-file.ts";
 import { SnapshotReaders } from "../maintenance/snapshot-readers.ts";
@@ -22,6 +23,7 @@ interface BackupsDependencies {
   readonly access: Pick<NodeAccess, "running">;
   readonly clock: Pick<Clock, "after" | "every">;
   readonly adminToken: Pick<AdminToken, "accepts">;
+  readonly memberAuth?: Pick<MemberAuth, "status"> | undefined;
   /** The version of this program, which is written into snapshot files. */
   readonly version: string;
 }
@@ -55,7 +57,7 @@ export function createBackupsService(dependencies: BackupsDependencies): RpcServ
 
 async function* responses(
   { signal, stopping }: RpcContext,
-  { access, version }: BackupsDependencies,
+  { access, version, memberAuth }: BackupsDependencies,
 ): AsyncIterable<raft.v1.SaveBackupResponse.$Shape> {
   const { node, backups } = access.running();
   if (backups === undefined) {
@@ -80,7 +82,7 @@ async function* responses(
     formatVersion: formats.used,
     clusterId,
     revision: backup.index,
-    stateMachine: backups.describe(),
+    stateMachine: { ...backups.describe(), requiresLogin: memberAuth?.status().mode === "Require" },
   };
   for await (const piece of snapshotFile(header, backup.chunks)) {
     for (let at = 0; at < piece.length; at += SNAPSHOT_CHUNK_BYTES) {

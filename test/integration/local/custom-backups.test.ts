@@ -2,6 +2,8 @@ import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
+import { clientEndpoints } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
+import { connect } from "../../../src/client/connect.ts";
 import { eventually } from "../../support/eventually.ts";
 import { SnapshotShell } from "./snapshot-shell.ts";
 
@@ -39,7 +41,7 @@ it("saves, verifies and restores a row machine, and refuses what does not fit", 
   expect(await readFile(shell.path("file"), "latin1")).toMatch(/^raftcluster snapshot 2\n/);
   expect(JSON.parse(await shell.ok("raftctl snapshot status file --json"))).toMatchObject({
     revision: expect.toSatisfy((index: number) => index >= savedId),
-    stateMachine: { kind: "rows", rulesVersion: 2, module: "list-2.mjs" },
+    stateMachine: { kind: "rows", rulesVersion: 2, module: "list-2.mjs", requiresLogin: false },
   });
   const verify = "raftctl snapshot verify backups/ --encryption-key key";
   expect(await shell.ok(verify)).toContain("restores to the cluster's hash at log index");
@@ -59,6 +61,24 @@ it("saves, verifies and restores a row machine, and refuses what does not fit", 
   expect(Number(await shell.ok("raftctl propose 3 --cluster back"))).toBeGreaterThan(savedId + 1e9);
   expect(JSON.parse(await shell.ok("raftctl query --cluster back"))).toEqual([1, 3]);
   await shell.ok("raftctl local stop back");
+});
+
+it("requires a login after a restore if the original did, even without spec.auth", async () => {
+  const shell = await shellWithModules();
+  await shell.raftctl.specify("  replicas: 1\n  auth: { mode: Require }\n");
+  await shell.ok(`${UP} -f raftcluster.yaml --state-machine=list-1.mjs`);
+  await shell.ok(
+    "raftctl propose 1; raftctl snapshot save file; raftctl local delete it --data --yes",
+  );
+
+  await shell.ok("raftctl snapshot restore file it --state-machine=list-1.mjs");
+  await shell.raftctl.specify("  replicas: 1\n");
+  await shell.ok(`${UP} -f raftcluster.yaml`);
+
+  expect(JSON.parse(await shell.ok("raftctl query"))).toEqual([1]);
+  const endpoints = clientEndpoints((await shell.raftctl.cluster())!);
+  using anonymous = connect(endpoints, { timeoutMs: 60_000 });
+  await expect(anonymous.propose("2")).rejects.toMatchObject({ code: "UNAUTHENTICATED" });
 });
 
 it("restores in place only what fits, and never hands out an id again", async () => {

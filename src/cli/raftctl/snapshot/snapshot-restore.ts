@@ -85,9 +85,13 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
       );
     }
     await restoreCluster(context, { name: made, snapshot, module });
-    if (stateMachine !== undefined) {
+    if (needsLogin(snapshot)) {
+      const why =
+        stateMachine?.requiresLogin === true
+          ? "the original did"
+          : "this backup does not say whether the original did";
       terminal.note(
-        `this backup has no authentication mode, so ${made} serves everybody unless you start it with -f and a manifest that sets spec.auth`,
+        `${made} requires a login, because ${why}. To serve everybody, start it with -f and a manifest that sets spec.auth.mode to "Off"`,
       );
     }
     const sentence = `${made} is restored at ${positionText(snapshot)}: start it with ${hintLine(context, `local up ${made}`)}`;
@@ -132,6 +136,11 @@ async function raisedSnapshot(
   return { ...raised, raisedFrom: saved.revision };
 }
 
+/** The key-value store has its mode in its data, but a custom state machine has it in the spec. */
+function needsLogin({ stateMachine }: Snapshot): boolean {
+  return stateMachine !== undefined && stateMachine.requiresLogin !== false;
+}
+
 async function restoreCluster(
   context: CommandContext,
   order: { readonly name: string; readonly snapshot: Snapshot; readonly module: string | null },
@@ -158,8 +167,14 @@ async function restoreCluster(
     // after the restore, so that a failed restore does not leave a registered volume with partial
     // data.
     await volumes.ensure(0);
-    const made = plainDocument(key);
-    await store.apply((before) => mergeFile(before, made), Date.now(), signal);
+    const manifest = mergeFile(null, plainDocument(key));
+    // The mode is no part of the last applied file, so a manifest without it does not remove it.
+    const auth = needsLogin(snapshot) && { auth: { mode: "Require" } as const };
+    await store.apply(
+      () => ({ ...manifest, spec: { ...manifest.spec, ...auth } }),
+      Date.now(),
+      signal,
+    );
   } finally {
     await lock.release();
   }
