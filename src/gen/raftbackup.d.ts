@@ -152,6 +152,13 @@ export interface RaftBackupStatus {
     /** The Secret that a restore of this backup needs. */
     readonly secretName: string;
   };
+  /** What the cluster required of its clients when the backup was started. `kubectl raft backups` puts it into the manifest for a restore, even if the cluster is gone. */
+  readonly access?: {
+    /** The authentication mode that was in force. */
+    readonly authMode?: "Off" | "Allow" | "Require";
+    /** The TLS mode for clients that was in force. */
+    readonly clientTLS?: "Off" | "Allow" | "Require";
+  };
   /** The location of the backup file, for `raftctl snapshot restore`. For a backup on a volume, it is the path in that volume. */
   readonly location?: string;
   /** Whether the file is protected from retention. It is absent if spec.keepForever was never true. */

@@ -5,7 +5,7 @@
 import { isRecord, parseJson } from "../../utils/json.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { Job } from "../kube-runtime/kube-types.ts";
-import type { Destination, RaftBackup, RaftBackupSpec } from "./raft-backup.ts";
+import type { Destination, RaftBackup, RaftBackupSpec, RaftBackupStatus } from "./raft-backup.ts";
 
 /**
  * The annotation in which a backup's Job carries its settings. The status is written after the Job
@@ -13,13 +13,29 @@ import type { Destination, RaftBackup, RaftBackupSpec } from "./raft-backup.ts";
  */
 export const SETTINGS_ANNOTATION = "raft.crabmq.io/backup-settings";
 
-export interface BackupSettings extends Pick<RaftBackupSpec, "encryption"> {
+export interface BackupSettings
+  extends Pick<RaftBackupSpec, "encryption">,
+    Pick<RaftBackupStatus, "access"> {
   readonly destination: Destination;
+}
+
+export type AccessModes = NonNullable<RaftBackupStatus["access"]>;
+
+/** Returns the modes that are in force in a cluster. Those that its status lacks are absent. */
+export function accessModesOf({ status }: RaftCluster): AccessModes {
+  const authMode = status?.auth?.mode;
+  // A running cluster without certificates serves its clients in plaintext.
+  const clientTLS = status?.tls?.policy?.client ?? (authMode === undefined ? undefined : "Allow");
+  return { ...(authMode && { authMode }), ...(clientTLS && { clientTLS }) };
 }
 
 /** Returns the settings for a backup that starts now, or null if it would have no destination. */
 export function settingsToUse({ spec }: RaftBackup, cluster: RaftCluster): BackupSettings | null {
-  return merged(spec, cluster.spec.backup);
+  const access = accessModesOf(cluster);
+  return merged(spec, {
+    ...cluster.spec.backup,
+    ...(Object.keys(access).length > 0 && { access }),
+  });
 }
 
 /**
@@ -46,5 +62,8 @@ function merged(
   defaults: Partial<BackupSettings> = {},
 ): BackupSettings | null {
   const { destination = defaults.destination, encryption = defaults.encryption } = own;
-  return destination === undefined ? null : { destination, ...(encryption && { encryption }) };
+  const { access = defaults.access } = own;
+  return destination === undefined
+    ? null
+    : { destination, ...(encryption && { encryption }), ...(access && { access }) };
 }

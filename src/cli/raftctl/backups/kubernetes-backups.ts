@@ -1,4 +1,4 @@
-import { usedSettings } from "../../../operator/backup/backup-settings.ts";
+import { type AccessModes, usedSettings } from "../../../operator/backup/backup-settings.ts";
 import { messageOf } from "../../../operator/backup/backup-status.ts";
 import type { TimelineText } from "../../../backup/archive/timeline.ts";
 import { type RaftBackup, toRaftBackup } from "../../../operator/backup/raft-backup.ts";
@@ -17,6 +17,7 @@ import {
 import { CliError } from "../shell/cli-error.ts";
 import { type CommandContext, kubectlLine } from "../shell/context.ts";
 import { KubernetesClusters } from "../clusters/kubernetes-clusters.ts";
+import { modesOfFolder, modesOfNewest, withModes } from "./restored-access.ts";
 import { table } from "../shell/terminal.ts";
 import { timelineLines, timelineNames } from "./timeline-lines.ts";
 
@@ -68,7 +69,9 @@ export async function clusterBackups(
       choiceLines(timeline),
       message === "" ? [] : [`${textAt(archive, "reason") ?? "archive"}: ${message}`],
       backups.length === 0 ? [] : backupLines(backups),
-      restore === null ? [whyNoBackup(known)] : restoreLines(context, known, { what, restore }),
+      restore === null
+        ? [whyNoBackup(known)]
+        : restoreLines(context, known, { what, restore, modes: modesOfNewest(known) }),
       ...earlierSections(context, known),
     ];
     const lines = sections
@@ -200,15 +203,19 @@ function earlierSections(
   known: KnownBackups,
 ): readonly (readonly string[])[] {
   const { earlier } = known;
-  const settingsOf = ({ restore }: EarlierFolder): string =>
-    JSON.stringify({ ...restore, path: "" });
+  const settingsOf = (one: EarlierFolder): string =>
+    JSON.stringify([{ ...one.restore, path: "" }, modesOfFolder(known, one)]);
   const newest = new Map(earlier.map((one) => [settingsOf(one), one]));
   const rows = earlier.map(({ folder, until, knownFrom }) => [folder, until ?? "?", knownFrom]);
   return [
     rows.length === 0 ? [] : table([["EARLIER FOLDER", "REACHES AT LEAST", "KNOWN FROM"], ...rows]),
     unknownFoldersLines(known),
-    ...[...newest.values()].map(({ folder, restore }) =>
-      restoreLines(context, known, { what: `the newest state in ${folder}`, restore }),
+    ...[...newest.values()].map((one) =>
+      restoreLines(context, known, {
+        what: `the newest state in ${one.folder}`,
+        restore: one.restore,
+        modes: modesOfFolder(known, one),
+      }),
     ),
     newest.size < earlier.length ? ["For another of these folders, change the path."] : [],
   ];
@@ -251,7 +258,11 @@ function highestRevision({ backups, timeline, cluster }: KnownBackups): number {
 function restoreLines(
   context: CommandContext,
   known: KnownBackups,
-  { what, restore }: { readonly what: string; readonly restore: Restore },
+  {
+    what,
+    restore,
+    modes,
+  }: { readonly what: string; readonly restore: Restore; readonly modes: AccessModes },
 ): readonly string[] {
   const { name, namespace, cluster } = known;
   const spec: readonly (readonly [string, unknown])[] = Object.entries(cluster?.spec ?? {});
@@ -264,14 +275,17 @@ function restoreLines(
       .filter(([, value]) => value !== undefined)
       .map(([field, value]) => `${indent}${field}: ${JSON.stringify(value)}`);
   const suffix = "-back";
+  const newName = `${name.slice(0, NAME_LENGTH_MAX - suffix.length)}${suffix}`;
+  const access = withModes(cluster, { modes, newName });
   return [
     `To restore ${what} as a new cluster${leftOut.length === 0 ? "" : `, with the same spec except for ${leftOut.join(", ")}`}:`,
     `${kubectlLine(context, { words: "create -f -", namespace })} <<'END'`,
     "apiVersion: raft.crabmq.io/v1alpha1",
     "kind: RaftCluster",
-    `metadata: { name: ${name.slice(0, NAME_LENGTH_MAX - suffix.length)}${suffix} }`,
+    `metadata: { name: ${newName} }`,
     "spec:",
-    ...fields(kept, "  "),
+    ...access.comments.map((comment) => `  # ${comment}`),
+    ...fields({ ...kept, ...access.fields }, "  "),
     "  bootstrap:",
     "    restore:",
     ...fields({ ...restore, raiseRevisionAbove: highestRevision(known) }, "      "),

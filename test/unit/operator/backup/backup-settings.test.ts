@@ -116,6 +116,20 @@ describe("a RaftBackup of a cluster with encrypted backups", () => {
   });
 });
 
+it("records the modes that the cluster had when the backup began", async () => {
+  const world = await BackupWorld.start();
+  const setMode = (mode: string): unknown =>
+    world.server.change("raftclusters", "demo", { status: { auth: { mode } } }, "status");
+  setMode("Off");
+  world.create("one");
+  await world.backup("one");
+  setMode("Require");
+  world.complete("one", "1.snapshot");
+
+  const access = { authMode: "Off", clientTLS: "Allow" };
+  expect((await world.backup("one")).status).toMatchObject({ phase: "Complete", access });
+});
+
 it.each([
   ["the cluster's key", { backup: SCHEDULE }, "the Secret age of encryption.secretName does not"],
   ["a destination", {}, "set spec.backup in RaftCluster demo"],

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
 import { snapshotName } from "../../../../../src/backup/snapshot-names.ts";
+import { valueAt } from "../../../../../src/utils/json.ts";
 import type { FakeApiServer } from "../../../../support/fake-api-server.ts";
 import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
 import { runRaftctl, startServer } from "../in-fake-kubernetes.ts";
@@ -166,6 +167,45 @@ it("prints a manifest that keeps the spec and raises the revision", async () => 
     expect(spec).not.toHaveProperty(field);
     expect(text).toMatch(new RegExp(`except for .*${field}`));
   }
+});
+
+function inForce(mode: string, client: string): object {
+  const policy = { client, clientCertificates: "None", peers: "Off" };
+  return { auth: { mode }, tls: { policy, peersByDefault: false } };
+}
+
+it.each([
+  ["an open cluster", {}, inForce("Off", "Allow"), { mode: "Off" }, "Allow"],
+  ["a cluster without certificates", {}, { auth: { mode: "Off" } }, { mode: "Off" }, "Allow"],
+  ["a cluster with the defaults", {}, inForce("Require", "Require"), undefined, "Require"],
+  [
+    "a cluster with other settings for users",
+    { auth: { maxCertificateDays: 100 } },
+    inForce("Require", "Allow"),
+    { maxCertificateDays: 100, mode: "Require" },
+    "Allow",
+  ],
+])("prints a manifest with the modes of %s", async (_what, given, status, auth, mode) => {
+  addBackup(await startWith(given, status), "demo-first", "demo");
+
+  const { text, spec } = await shown();
+
+  expect(valueAt(spec, "auth", "mode")).toBe(auth?.mode);
+  expect(spec).toMatchObject({ ...(auth && { auth }), tls: { client: { mode } } });
+  expect(text.includes("the Secret demo-back-app")).toBe(auth === undefined);
+});
+
+it("takes the modes of a deleted cluster from its backups, and not from its successor", async () => {
+  const server = await startWith({ backup: NIGHTLY }, inForce("Require", "Require"));
+  addOldBackup(server);
+  expect((await shown()).text).toMatch(/auth.mode is unknown.*\n.*tls.client.mode is unknown/);
+
+  const access = { authMode: "Off", clientTLS: "Allow" };
+  server.change("raftbackups", "demo-old", { status: { access } }, "status");
+  const open = { auth: { mode: "Off" }, tls: { client: { mode: "Allow" } } };
+  expect((await shown()).spec).toMatchObject(open);
+  server.remove("raftclusters", "demo");
+  expect((await shown()).spec).toMatchObject(open);
 });
 
 it("finds the folder of a deleted cluster by its RaftBackups", async () => {
