@@ -300,6 +300,18 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 253
+                access:
+                  description: What the cluster required of its clients when the backup was started. `kubectl raft backups` puts it into the manifest for a restore, even if the cluster is gone.
+                  type: object
+                  properties:
+                    authMode:
+                      description: The authentication mode that was in force.
+                      type: string
+                      enum: ["Off", Allow, Require]
+                    clientTLS:
+                      description: The TLS mode for clients that was in force.
+                      type: string
+                      enum: ["Off", Allow, Require]
                 location:
                   description: The location of the backup file, for `raftctl snapshot restore`. For a backup on a volume, it is the path in that volume.
                   type: string

@@ -1,5 +1,7 @@
 # Copies a running etcd into the empty RaftCluster demo, which is closed to clients until you run
 # kubectl raft promote move. Only clusterName and source.endpoints are required.
+# If demo requires a login and the etcd does not, give the clients the Secret demo-app, and promote
+# with --accept-stricter-target.
 apiVersion: raft.crabmq.io/v1alpha1
 kind: RaftMirror
 metadata:

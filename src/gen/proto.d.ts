@@ -18512,6 +18512,12 @@ export namespace raft {
             /** DescribeSpaceResponse identity. */
             identity: string;
 
+            /** DescribeSpaceResponse clientTls. */
+            clientTls: string;
+
+            /** DescribeSpaceResponse clientCertificates. */
+            clientCertificates: string;
+
             /**
              * Encodes the specified DescribeSpaceResponse message. Does not implicitly {@link raft.v1.DescribeSpaceResponse.verify|verify} messages.
              * @param message DescribeSpaceResponse message or plain object to encode
@@ -18595,6 +18601,12 @@ export namespace raft {
 
                 /** DescribeSpaceResponse identity */
                 identity?: (string|null);
+
+                /** DescribeSpaceResponse clientTls */
+                clientTls?: (string|null);
+
+                /** DescribeSpaceResponse clientCertificates */
+                clientCertificates?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

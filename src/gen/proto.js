@@ -45644,6 +45644,8 @@ export const raft = $root.raft = (() => {
              * @property {boolean|null} [isClusterClosed] DescribeSpaceResponse isClusterClosed
              * @property {Array.<number>|null} [earlierClusterIds] DescribeSpaceResponse earlierClusterIds
              * @property {string|null} [identity] DescribeSpaceResponse identity
+             * @property {string|null} [clientTls] DescribeSpaceResponse clientTls
+             * @property {string|null} [clientCertificates] DescribeSpaceResponse clientCertificates
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -45837,6 +45839,22 @@ export const raft = $root.raft = (() => {
             DescribeSpaceResponse.prototype.identity = "";
 
             /**
+             * DescribeSpaceResponse clientTls.
+             * @member {string} clientTls
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.clientTls = "";
+
+            /**
+             * DescribeSpaceResponse clientCertificates.
+             * @member {string} clientCertificates
+             * @memberof raft.v1.DescribeSpaceResponse
+             * @instance
+             */
+            DescribeSpaceResponse.prototype.clientCertificates = "";
+
+            /**
              * Encodes the specified DescribeSpaceResponse message. Does not implicitly {@link raft.v1.DescribeSpaceResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.DescribeSpaceResponse
@@ -45892,6 +45910,10 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 19, wireType 2 =*/154).uint64s(message.earlierClusterIds);
                 if (message.identity != null && $Object.hasOwnProperty.call(message, "identity") && message.identity !== "")
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.identity);
+                if (message.clientTls != null && $Object.hasOwnProperty.call(message, "clientTls") && message.clientTls !== "")
+                    writer.uint32(/* id 21, wireType 2 =*/170).string(message.clientTls);
+                if (message.clientCertificates != null && $Object.hasOwnProperty.call(message, "clientCertificates") && message.clientCertificates !== "")
+                    writer.uint32(/* id 22, wireType 2 =*/178).string(message.clientCertificates);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -46119,6 +46141,24 @@ export const raft = $root.raft = (() => {
                                 message.identity = value;
                             else
                                 delete message.identity;
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clientTls = value;
+                            else
+                                delete message.clientTls;
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clientCertificates = value;
+                            else
+                                delete message.clientCertificates;
                             continue;
                         }
                     }

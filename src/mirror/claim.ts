@@ -2,12 +2,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { isClosedFor } from "../model/closure.ts";
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
-import { AUTH_MODES } from "../state-machine/kv/commands/auth-change.ts";
 import { succeeds } from "./after-promotion.ts";
 import { checkIdentity, describeGate } from "./fences.ts";
 import { fencePlanOf, hasSource, type MirrorPlan, mirrorPlanOf, withOutcome } from "./plans.ts";
 import type { Source, Target } from "./ports.ts";
 import { MirrorProblem } from "./problems.ts";
+import { isStricterMode } from "./stricter-target.ts";
 import { isTenantRow } from "../state-machine/kv/auth/auth-rows.ts";
 
 export interface Claim {
@@ -113,9 +113,8 @@ function checkPair({ source, facts }: ClaimParts, ofSource: KeyspaceFacts | null
   if (ofSource?.gate.state === "target") {
     throw new MirrorProblem("SourceClosed", `${source.text} is closed`);
   }
-  const strictness = (mode: string): number => AUTH_MODES.findIndex((one) => one === mode);
   const copiesUsers = source.hasUsers && facts.space === WHOLE_KEYSPACE;
-  if (copiesUsers && strictness(source.authMode) > strictness(facts.authMode)) {
+  if (copiesUsers && isStricterMode(source.authMode, facts.authMode)) {
     throw new MirrorProblem(
       "TargetLessProtected",
       `the source's authentication mode is ${source.authMode}, but the target's is ${facts.authMode}`,

@@ -16,6 +16,8 @@ const ROUND_PAUSE_MS = 100;
 const CHORES_MS = 1000;
 /** Leases without keys are copied this often. */
 const LEASES_MS = 10_000;
+/** A failover must know what the source required of its clients, so that is noted this often. */
+const ACCESS_MS = 10_000;
 
 /**
  * Does the work of one run: copies the source, follows it, or carries out a requested promotion. It
@@ -95,6 +97,7 @@ async function follow(run: Run, plan: MirrorPlan, follower: Follower): Promise<n
     every(CHORES_MS, () => checkServing(source, plan)),
     every(CHORES_MS, () => alignUsers(run)),
     every(LEASES_MS, () => follower.leases.align({ rereads: false })),
+    every(ACCESS_MS, async () => log.update({ sourceAccess: await source.access() })),
   ];
   await log.write({}, { phase: "Following", detail: `following ${source.text}` });
   for (;;) {

@@ -258,6 +258,7 @@ export class Mirror {
         source.authMode === "Require" ||
         source.id.space !== WHOLE_KEYSPACE ||
         (source.etcd !== null && stored?.requiresLogin === true),
+      sourceAccess: await source.access(),
     };
     const run = this.#newRun({ source, target, facts, signal }, note);
     await liftOldFences(run, plan);

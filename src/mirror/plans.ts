@@ -3,7 +3,7 @@
  * keyspace, and the note in each copy entry. Both are JSON, and later releases must read them.
  */
 import { closureOf, type FenceRecord } from "../model/closure.ts";
-import type { Gate, KeyspaceFacts } from "../model/keyspaces.ts";
+import type { ClientAccess, Gate, KeyspaceFacts } from "../model/keyspaces.ts";
 import { parseJson, textAt } from "../utils/json.ts";
 import type { SourceControl, SourceId } from "./ports.ts";
 
@@ -122,6 +122,8 @@ export interface MirrorNote {
   readonly question?: { readonly requestId: string; readonly run: string };
   /** True if the source is known to refuse anonymous clients. */
   readonly requiresLogin?: boolean;
+  /** What the source last required of its clients. Notes of 0.7.0 lack this field. */
+  readonly sourceAccess?: ClientAccess;
 }
 
 type Written = MirrorPlan | MirrorNote;

@@ -1,6 +1,7 @@
 /** What a mirror needs from its source, its target and its machine. Calls throw `MirrorProblem`. */
 import type { KeyValue } from "../model/key-value.ts";
 import type {
+  ClientAccess,
   CopiedChange,
   CopiedLease,
   Gate,
@@ -95,6 +96,8 @@ export interface Source extends Store {
   readonly authMode: string;
   /** True for a whole etcd, where each revision has a change, so a jump means lost events. */
   readonly isConsecutive: boolean;
+  /** Returns what the source requires of its clients now, as far as the mirror can know that. */
+  access(): Promise<ClientAccess>;
   /** Returns the gate of a RaftCluster or tenant, or null if the mirror cannot see one. */
   gate(): Promise<Gate | null>;
   /** Returns those of the leases that exist. */

@@ -170,8 +170,15 @@ export type KeyspaceCommand = CloseKeyspace | CopyToKeyspace | OpenKeyspace;
 /** A member closes or opens only the tenant with this identity, which is not written to the log. */
 export type KeyspaceRequest = KeyspaceCommand & { readonly identity?: string | undefined };
 
+/** What a server requires of its clients, in the words of the spec. Unknown settings are absent. */
+export interface ClientAccess {
+  readonly authMode?: string;
+  readonly clientTls?: string;
+  readonly clientCertificates?: string;
+}
+
 /** What a member reports about a keyspace after a linearizable read. */
-export interface KeyspaceFacts {
+export interface KeyspaceFacts extends ClientAccess {
   readonly space: string;
   /** The cluster's id, as in the headers of etcd's responses. */
   readonly clusterId: number;

@@ -106,6 +106,10 @@ export function toKeyspaceFacts(response: raft.v1.DescribeSpaceResponse): Keyspa
     isClusterClosed: response.isClusterClosed,
     isSupported: response.isSupported,
     authMode: response.authMode,
+    ...(response.clientTls !== "" && {
+      clientTls: response.clientTls,
+      clientCertificates: response.clientCertificates,
+    }),
     requestBytesMax: response.requestBytesMax,
     limitBytes: response.limitBytes,
     spareBytes: response.spareBytes < 0 ? null : response.spareBytes,

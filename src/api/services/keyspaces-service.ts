@@ -86,7 +86,7 @@ async function describe(
   }
   const user = userOfTenant(auth.users, keyspace);
   const { clusterId } = node.status();
-  const { spareBytes, earlierClusterIds = [] } = environment.control.status();
+  const { spareBytes, earlierClusterIds = [], tls } = environment.control.status();
   return {
     // The gate in memory may be ahead of the stored progress, so both are read from one view.
     ...machine.readRows(({ past, revision }) => {
@@ -104,6 +104,8 @@ async function describe(
     isClusterClosed: auth.gateOf(WHOLE_KEYSPACE).state !== "open",
     isSupported: true,
     authMode: auth.mode,
+    clientTls: tls.policy.client,
+    clientCertificates: tls.policy.clientCertificates,
     requestBytesMax: environment.requestBytesMax,
     limitBytes: user === null ? 0 : auth.limitsOf(user).storageBytes,
     spareBytes,

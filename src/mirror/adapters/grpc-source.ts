@@ -6,7 +6,7 @@ import { BEHIND_PROXY } from "../fences.ts";
 import { leaseOfRow } from "../lease-rows.ts";
 import type { Source, SourceControl } from "../ports.ts";
 import { MirrorProblem } from "../problems.ts";
-import { type CopiedLease, WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
+import { type ClientAccess, type CopiedLease, WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 import { tooOldText } from "../../model/too-old.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import { etcdAlarms } from "./etcd-alarms.ts";
@@ -25,6 +25,8 @@ const FENCED_VERSIONS = ["3.5", "3.6", "3.7"];
  */
 const LEASE_CALLS_AT_ONCE = { etcd: 256, tenant: 32 };
 const LEASE_ROWS_AT_ONCE = 5000;
+/** A server that accepts the mirror in plaintext is at most this strict. */
+const WITHOUT_TLS: ClientAccess = { clientTls: "Allow", clientCertificates: "None" };
 
 /** What a mirror can do with a server, given its software and the mirror's permissions. */
 interface Server extends Pick<Source, "control" | "hasUsers" | "authMode" | "earlierClusterIds"> {
@@ -60,6 +62,7 @@ export async function connectSource(link: MemberLink, prefix: string): Promise<S
     hasUsers,
     authMode: server.authMode,
     isConsecutive: server.isEtcd && prefix === "",
+    access: () => accessOf(store, server),
     gate: async () => (server.control.kind === "gate" ? (await store.describe()).gate : null),
     revision: () => store.revision(),
     record: (key, revision) => store.record(key, revision),
@@ -101,6 +104,23 @@ async function examine(store: GrpcStore, version: string): Promise<Server> {
     throw error;
   }
   throw new MirrorProblem("SourceUnsupported", tooOldText("the source"));
+}
+
+/** A RaftCluster reports its settings to root. For others, the mirror's connection shows some. */
+async function accessOf(store: GrpcStore, server: Server): Promise<ClientAccess> {
+  const { security = null } = await store.link.side.options();
+  const isPlaintext = security === null;
+  if (server.control.kind === "gate") {
+    const { authMode, clientTls, clientCertificates } = await store.describe();
+    return clientTls === undefined || clientCertificates === undefined
+      ? { authMode, ...(isPlaintext && WITHOUT_TLS) }
+      : { authMode, clientTls, clientCertificates };
+  }
+  if (isPlaintext) {
+    return { ...(server.isEtcd && { authMode: server.authMode }), ...WITHOUT_TLS };
+  }
+  // Over TLS, a certificate may have logged the mirror in. No port of etcd accepts plaintext too.
+  return server.isEtcd ? { clientTls: "Require" } : {};
 }
 
 /** A server without tenants ignores the header that names one, and would return all its keys. */

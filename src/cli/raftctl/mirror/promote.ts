@@ -19,6 +19,7 @@ import {
 } from "../../../mirror/requests.ts";
 import type { KeyspaceWriterDependencies } from "../../../mirror/keyspace-writer.ts";
 import { forked } from "../../../mirror/forks.ts";
+import { stricterSettings } from "../../../mirror/stricter-target.ts";
 import { tenantGatesIn } from "../../../mirror/tenant-gates.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -39,6 +40,7 @@ import {
   previewOf,
   promotedBefore,
   sourceIsThere,
+  targetIsStricter,
   undoCommand,
   suspendedTenantLines,
   warningsOf,
@@ -56,6 +58,7 @@ const EXCLUSIVE = [
   ["cancel", "clients-stopped"],
   ["cancel", "source-is-gone"],
   ["cancel", "dry-run"],
+  ["cancel", "accept-stricter-target"],
 ] as const;
 
 /** Runs `raftctl promote`, which makes a mirror's target the copy that serves the clients. */
@@ -127,7 +130,7 @@ class PromoteCommand {
     const { command, invocation, signal, terminal } = this.#context;
     const isFenced = !command.flags.has("clients-stopped");
     const isDryRun = command.flags.has("dry-run");
-    const reason = whyNotRequest(found, isFenced);
+    const reason = whyNotRequest(found, isFenced) ?? this.#whyLockedOut(found, { isFinal: false });
     if (reason !== null) {
       return this.#report(found, "refused", reason);
     }
@@ -162,6 +165,9 @@ class PromoteCommand {
     const { signal, command } = this.#context;
     const isPending = ({ plan }: FoundMirror): boolean =>
       "request" in plan.stage && plan.stage.request.id === request.id;
+    // The mirror learns only during the request whether an etcd logs clients in by certificates.
+    const lockoutAfterComparison = (now: FoundMirror): string | null =>
+      hasCompared(now, request) ? this.#whyLockedOut(now, { isFinal: true }) : null;
     try {
       await requestPromotion(found, request, this.#writing);
     } catch (error) {
@@ -173,10 +179,13 @@ class PromoteCommand {
     }
     const ended = await this.#await(async (now) => {
       this.#warn(now);
+      if (lockoutAfterComparison(now) !== null) {
+        return true;
+      }
       await this.#confirmIfAsked(now, request);
       return !isPending(now);
     }, signal);
-    const last = ended ?? (await this.#takeBack());
+    const last = ended === null || isPending(ended) ? await this.#takeBack() : ended;
     const { stage } = last.plan;
     if (stage.kind === "promoted") {
       return this.#promoted(last);
@@ -188,6 +197,10 @@ class PromoteCommand {
       );
     }
     await this.#awaitLift(last);
+    const lockout = ended === null ? null : lockoutAfterComparison(ended);
+    if (lockout !== null) {
+      return this.#report(last, "refused", lockout);
+    }
     const outcome: Outcome | null =
       stage.kind === "mirroring" && stage.outcome?.requestId === request.id ? stage.outcome : null;
     const message = outcome?.message ?? "another request has replaced this one";
@@ -287,6 +300,10 @@ class PromoteCommand {
     if (shown === null) {
       return this.#report(found, "refused", incompleteCopy(found, invocation));
     }
+    const lockout = this.#whyLockedOut(found, { isFinal: true });
+    if (lockout !== null) {
+      return this.#report(found, "refused", lockout);
+    }
     this.#warn(found);
     const gates = await this.#tenantGates(found);
     const tenants = [...closedTenantLines(gates, invocation), ...suspendedTenantLines(gates)];
@@ -318,6 +335,13 @@ class PromoteCommand {
           : promoteWithoutSource(latest, stage, { ...this.#writing, clock: WALL_CLOCK }),
       );
     }
+  }
+
+  #whyLockedOut(found: FoundMirror, stage: { readonly isFinal: boolean }): string | null {
+    const settings = stricterSettings(found, stage);
+    return settings.length === 0 || this.#context.command.flags.has("accept-stricter-target")
+      ? null
+      : targetIsStricter(settings);
   }
 
   async #tenantGates({ facts }: FoundMirror): Promise<ReturnType<typeof tenantGatesIn>> {
@@ -374,6 +398,13 @@ class PromoteCommand {
     terminal.out(command.flags.has("json") ? JSON.stringify(result) : sentence);
     return outcome === "refused" ? EXIT_CODE.failure : EXIT_CODE.ok;
   }
+}
+
+/** Returns true if the mirror waits for the request's confirmation, or its dry run has passed. */
+function hasCompared({ plan: { stage }, facts }: FoundMirror, { id }: PromotionRequest): boolean {
+  return stage.kind === "mirroring"
+    ? stage.outcome?.requestId === id && stage.outcome.isSuccess
+    : stage.kind === "requested" && noteOf(facts)?.question?.requestId === id;
 }
 
 function whyNotRequest({ plan, facts }: FoundMirror, isFenced: boolean): string | null {

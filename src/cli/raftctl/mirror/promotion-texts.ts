@@ -3,6 +3,7 @@ import { closureOf, isClosedFor, isOwnersReason } from "../../../model/closure.t
 import { type MirrorPlan, noteOf, type Promoted } from "../../../mirror/plans.ts";
 import { FENCED_MAX_MS } from "../../../mirror/promotion.ts";
 import type { FoundMirror } from "../../../mirror/requests.ts";
+import type { StricterSetting } from "../../../mirror/stricter-target.ts";
 import { type Gate, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
 import { closureText } from "../connect/closure-text.ts";
 import { quoteWord } from "../shell/invocation.ts";
@@ -42,12 +43,18 @@ export function warningsOf({ facts }: FoundMirror): readonly string[] {
   if (lasting.length > 0) {
     return [`Even after the promotion, ${closureText(lasting, facts.space)}.`];
   }
-  const admitsAll = facts.space === WHOLE_KEYSPACE && facts.authMode !== "Require";
-  return admitsAll && noteOf(facts)?.requiresLogin === true
-    ? [
-        `The source requires a login, but the target's authentication mode is ${facts.authMode}, so clients can read and write all keys without one. Create the users, and set spec.auth.mode to Require.`,
-      ]
-    : [];
+  if (facts.space !== WHOLE_KEYSPACE) {
+    return [];
+  }
+  const { requiresLogin = false, sourceAccess } = noteOf(facts) ?? {};
+  return [
+    requiresLogin &&
+      facts.authMode !== "Require" &&
+      `The source requires a login, but the target's authentication mode is ${facts.authMode}, so clients can read and write all keys without one. Create the users, and set spec.auth.mode to Require.`,
+    facts.clientTls === "Require" &&
+      sourceAccess?.clientTls === undefined &&
+      "The target requires TLS, and the mirror cannot tell whether the source does. If clients use plaintext, set spec.tls.client.mode of the target to Allow.",
+  ].filter((warning) => warning !== false);
 }
 
 /** Returns the command that lifts a fence by hand. */
@@ -76,6 +83,16 @@ function fenceNotes(plan: MirrorPlan, invocation: string): readonly string[] {
 export function sourceIsThere({ facts }: FoundMirror): string {
   const { phase = "Pending", detail = "" } = noteOf(facts) ?? {};
   return `the mirror still reaches the source (${phase}: ${detail}). Once it is Following, promote it without --source-is-gone, which loses nothing. To see what a failover would lose instead, add --accept-data-loss --dry-run`;
+}
+
+export function targetIsStricter(settings: readonly StricterSetting[]): string {
+  const differences = settings.map(
+    ({ field, atTarget, atSource }) =>
+      `${field} is ${atTarget} at the target, but ${atSource === null ? "the mirror has seen no need for a login" : atSource} at the source`,
+  );
+  // YAML reads an unquoted Off as false.
+  const changes = settings.map(({ field, atSource }) => `${field} to "${atSource ?? "Off"}"`);
+  return `the target is stricter than the source, and may lock out its clients: ${differences.join("; ")}. Either set ${changes.join(" and ")} in the target's RaftCluster, or give every client what the target requires, and add --accept-stricter-target`;
 }
 
 export function incompleteCopy({ facts }: FoundMirror, invocation: string): string {

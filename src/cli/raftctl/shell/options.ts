@@ -294,6 +294,9 @@ const ROWS = {
   "accept-data-loss": {
     help: "delete the volume even if it may hold the only copy of some data",
   },
+  "accept-stricter-target": {
+    help: "promote even if the target requires a login, TLS or certificates and the source does not",
+  },
   cancel: {},
   yes: { short: "y", help: "do not ask for confirmation" },
   continue: { help: "confirm that the clients have the new credentials, and revoke the old ones" },

@@ -46,6 +46,7 @@ export const MIRROR_COMMANDS: readonly CommandRow[] = forTask("Migrate and fail 
       "clients-stopped",
       "source-is-gone",
       "accept-data-loss",
+      "accept-stricter-target",
       "cancel",
       "tenant",
       "yes",

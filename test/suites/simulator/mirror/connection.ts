@@ -128,6 +128,11 @@ export class Connection implements Source, Target {
     return await this.read(() => this.#keyspace.users());
   }
 
+  /** No simulated cluster requires anything of its clients. */
+  access(): ReturnType<Source["access"]> {
+    return Promise.resolve({});
+  }
+
   watch(firstRevision: number): SourceWatch {
     let from = firstRevision;
     return {
