@@ -23,6 +23,11 @@ export function blockWith(page: string, text: string): string {
   return block.text.replaceAll(/^kubectl raft (?:promote|reopen) (?!.*--dry-run).*/gm, "$& --yes");
 }
 
+/** Adds the option that the manual asks for if the source is an etcd without users. */
+export function acceptingStricter(script: string): string {
+  return script.replaceAll(/^kubectl raft promote .*/gm, "$& --accept-stricter-target");
+}
+
 /** A namespace in which a scenario works with mirrors, as a user with `kubectl raft` does. */
 export class MirrorBench {
   readonly context: ScenarioContext;

@@ -13,7 +13,7 @@ import {
 } from "../control-plane.ts";
 import { Kubeadm } from "../kubeadm.ts";
 import { waitFor } from "../kubernetes.ts";
-import { blockWith, MirrorBench, WAIT_MAX_MS, WITH_USERS } from "../mirror-bench.ts";
+import { acceptingStricter, blockWith, MirrorBench, WAIT_MAX_MS } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { startSourceEtcd } from "../source-etcd.ts";
 import { proxyTo, secretOf } from "../user-secrets.ts";
@@ -50,9 +50,9 @@ async function withKubeadm(
   work: (machine: Machine) => Promise<void>,
 ): Promise<void> {
   const { context } = bench;
-  const auth = { ...WITH_USERS.auth, maxCertificateDays: 730 };
+  const auth = { maxCertificateDays: 730 };
   await context.step("a cluster that requires TLS and authentication", () =>
-    bench.createCluster("demo", { ...WITH_USERS, replicas: 1, auth }),
+    bench.createCluster("demo", { replicas: 1, auth }),
   );
   const folder = await createTempFolder("kubeadm-");
   const proxy = await proxyTo(context, bench.ref("demo"), 0);
@@ -132,7 +132,7 @@ async function migrate(machine: Machine): Promise<void> {
   ];
   await using server = await step("3. and 4. the API server restarts on the copy", async () => {
     await writes.continued();
-    await bench.run(blockWith(MIGRATION, "promote move"));
+    await bench.run(acceptingStricter(blockWith(MIGRATION, "promote move")));
     await writes.stop();
     await oldServer[Symbol.asyncDispose]();
     await etcd.stop();

@@ -5,7 +5,7 @@ import { writeToBoth } from "../acknowledged-writes.ts";
 import { whyNoApiServer } from "../control-plane.ts";
 import { KILLED } from "../exit-watch.ts";
 import { waitFor } from "../kubernetes.ts";
-import { blockWith, MirrorBench, WAIT_MAX_MS, WITH_USERS } from "../mirror-bench.ts";
+import { acceptingStricter, blockWith, MirrorBench, WAIT_MAX_MS } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { type SourceEtcd, startSourceEtcd } from "../source-etcd.ts";
 
@@ -24,15 +24,14 @@ async function crashEverywhere(bench: MirrorBench): Promise<void> {
   const { step } = bench.context;
   await using etcd = await startSourceEtcd(bench.context);
   check((await etcd.client.put("first")) === "OK", "etcd refuses a write");
-  await bench.createCluster("demo", { ...WITH_USERS, replicas: 1 });
-  await bench.apply("RaftUser", "owner", { clusterName: "demo", access: "Root" });
-  const target = await bench.connect("demo", "owner");
+  await bench.createCluster("demo", { replicas: 1 });
+  const target = await bench.connect("demo", "demo-app");
   await bench.createSecret("etcd", etcd.files);
   const killIn = (phase: string): Promise<void> =>
     step(`killed while ${phase}`, async () => kill(bench, etcd, await holdIn(bench, etcd, phase)));
   // A promotion that is interrupted may fail. What counts is the state that it leaves.
   const promote = (): Promise<string> =>
-    bench.run("kubectl raft promote move --yes --timeout=180").catch(String);
+    bench.run(acceptingStricter("kubectl raft promote move --yes --timeout=180")).catch(String);
 
   etcd.link.pause();
   await bench.apply("RaftMirror", "move", {
@@ -69,7 +68,7 @@ async function crashEverywhere(bench: MirrorBench): Promise<void> {
   const outcome = await interrupted;
   check(outcome.includes("not promoted"), `the interrupted promotion said: ${outcome}`);
   await writes.continued();
-  await bench.run("kubectl raft promote move --yes");
+  await bench.run(acceptingStricter("kubectl raft promote move --yes"));
   await bench.until("move", "Promoted");
   await killIn("Promoted");
   etcd.link.heal();

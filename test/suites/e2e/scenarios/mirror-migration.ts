@@ -1,7 +1,7 @@
 import { pageText } from "../../../support/fetch-page.ts";
 import { KubeApiServer } from "../../../support/kube-apiserver.ts";
-import { decodeSecret } from "../../../support/secret-client.ts";
 import { TcpProxy } from "../../../support/tcp-proxy.ts";
+import { patchSpec } from "../clients.ts";
 import {
   apiServerProgram,
   CONFIG_MAPS,
@@ -14,6 +14,7 @@ import { waitFor } from "../kubernetes.ts";
 import { blockWith, MirrorBench, WAIT_MAX_MS } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { startSourceEtcd } from "../source-etcd.ts";
+import { secretOf } from "../user-secrets.ts";
 
 const PAGE = "docs/operating/migration.md";
 
@@ -25,13 +26,11 @@ export const MIRROR_MIGRATION: Scenario = {
 
 async function migrate(bench: MirrorBench): Promise<void> {
   const { context } = bench;
-  const { step, kubernetes } = context;
+  const { step } = context;
   await using etcd = await startSourceEtcd(context);
-  await step("three empty members", () =>
-    bench.createCluster("demo", { replicas: 3, tls: { client: { mode: "Require" } } }),
-  );
+  await step("three empty members", () => bench.createCluster("demo", { replicas: 3 }));
   const target = await bench.placeOf("demo");
-  const targetCa = decodeSecret(await kubernetes.get("secret", bench.ref("demo-tls")))["ca.crt"];
+  const targetCa = (await secretOf(context, "demo-app", bench.namespace))["ca.crt"];
   const files = { ...etcd.files, "ca.crt": `${etcd.files["ca.crt"]}${targetCa}` };
   // The proxy stands for a load balancer in front of the store.
   let store = etcd.place;
@@ -53,6 +52,18 @@ async function migrate(bench: MirrorBench): Promise<void> {
     await bench.run(`cd ${etcd.tlsFolder}\n${start}`);
     await checkShown(bench);
   });
+  // The API server keeps its configuration, and its certificate names no user of the target.
+  await step(
+    "the promotion is refused until the target admits clients without a login",
+    async () => {
+      const said = await bench.run("kubectl raft promote move --yes 2>&1 || true");
+      check(said.includes("spec.auth.mode is Require at the target"), `promote said: ${said}`);
+      await patchSpec(context, bench.ref("demo"), { auth: { mode: "Off" } });
+      await bench.run(
+        "kubectl wait '--for=jsonpath={.status.auth.mode}=Off' raft/demo --timeout=3m",
+      );
+    },
+  );
   await step("it is promoted, and the API server is redirected", async () => {
     await bench.run(blockWith(PAGE, "promote move"));
     store = target;

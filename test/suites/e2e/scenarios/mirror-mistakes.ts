@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { TestCa } from "../../../support/test-certificates.ts";
 import { TcpProxy } from "../../../support/tcp-proxy.ts";
 import { whyNoApiServer } from "../control-plane.ts";
-import { MirrorBench, WITH_USERS } from "../mirror-bench.ts";
+import { MirrorBench } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { type SourceEtcd, startSourceEtcd } from "../source-etcd.ts";
 import { MACHINE_ADDRESS } from "../test-cluster.ts";
@@ -47,7 +47,7 @@ async function makeMistakes(bench: MirrorBench, etcd: SourceEtcd): Promise<void>
     bench.apply("RaftUser", "app", { clusterName: "demo", limits: { storage } });
 
   await expect("a missing cluster", "ClusterNotFound");
-  await bench.createCluster("demo", { ...WITH_USERS, replicas: 1 });
+  await bench.createCluster("demo", { replicas: 1 });
   await limitTo("1Mi");
   const tenant = await bench.connect("demo", "app");
   await expect("a missing Secret", "SecretNotFound");

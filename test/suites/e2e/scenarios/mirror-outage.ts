@@ -2,7 +2,7 @@ import { KV } from "../../../../src/gen/methods.ts";
 import type { Destination } from "../../../../src/operator/backup/raft-backup.ts";
 import { readCertificates } from "../../../../src/tls/pem.ts";
 import { KubeApiServer } from "../../../support/kube-apiserver.ts";
-import type { SecretClient } from "../../../support/secret-client.ts";
+import type { SecretClient, SecretTexts } from "../../../support/secret-client.ts";
 import { untilArchive } from "../archives.ts";
 import { backUp, checkComplete, unableToReachS3 } from "../backups.ts";
 import {
@@ -14,10 +14,10 @@ import {
 } from "../control-plane.ts";
 import { waitFor } from "../kubernetes.ts";
 import { withoutMachines } from "../machines.ts";
-import { WAIT_MAX_MS, WITH_USERS } from "../mirror-bench.ts";
+import { WAIT_MAX_MS } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { follow, type Sites, withSites } from "../two-sites.ts";
-import { proxyTo, secretOf } from "../user-secrets.ts";
+import { proxyTo, putWith, secretOf } from "../user-secrets.ts";
 
 /** At kube-apiserver's usual interval of five minutes, this outage would last 50 minutes. */
 const COMPACTIONS = 10;
@@ -40,18 +40,21 @@ async function play(sites: Sites, destination: Destination): Promise<void> {
     whileStandby: true,
     destination,
   };
-  const spec = { ...WITH_USERS, replicas: 1, backup };
+  const spec = { replicas: 1, backup };
+  const withBothCas = (user: string): Promise<SecretTexts> =>
+    waitFor(`both CAs in the Secret of ${user}`, WAIT_MAX_MS, async () => {
+      const secret = await secretOf(context, user, east.namespace);
+      return readCertificates(secret["ca.crt"] ?? "").length === 2 ? secret : null;
+    });
   const files = await step("two sites that trust each other, and one Secret", async () => {
     await Promise.all([east.createCluster("demo", spec), west.createCluster("demo", spec)]);
     await east.apply("RaftUser", "app", { clusterName: "demo", access: "Root" });
     await follow(sites, "generic east");
     await follow(sites, "trust east west");
     await untilArchive(primary, "Archiving", ({ reason }) => reason === "Archiving");
-    return await waitFor("both CAs in the Secret", WAIT_MAX_MS, async () => {
-      const secret = await secretOf(context, "app", east.namespace);
-      return readCertificates(secret["ca.crt"] ?? "").length === 2 ? secret : null;
-    });
+    return await withBothCas("app");
   });
+  const eastApp = await withBothCas("demo-app");
   await using cleanup = new AsyncDisposableStack();
   const [toEast, toWest] = [
     await proxyTo(context, east.ref("demo"), 0),
@@ -91,6 +94,18 @@ async function play(sites: Sites, destination: Destination): Promise<void> {
     await follow(sites, "--context west --dry-run");
     await writes.continued();
     await writes.verify(() => namesAt(server, CONFIG_MAPS));
+  });
+  await step("the Secrets demo-app of both sites work at the promoted standby", async () => {
+    const put = async (secret: SecretTexts): Promise<true> => {
+      const result = await putWith(context, west.ref("demo"), { secret, key: "app" });
+      check(result === "OK", `the put got ${result}`);
+      return true;
+    };
+    await put(eastApp);
+    // The mirror had removed the standby's own user, which its operator now creates again.
+    await waitFor("the standby's own demo-app", WAIT_MAX_MS, async () =>
+      put(await secretOf(context, "demo-app", west.namespace)),
+    );
   });
 }
 

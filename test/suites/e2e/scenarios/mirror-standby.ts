@@ -10,13 +10,13 @@ import {
   unableToReachS3,
 } from "../backups.ts";
 import { patchSpec } from "../clients.ts";
-import { type MirrorBench, WITH_USERS } from "../mirror-bench.ts";
+import type { MirrorBench } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { follow, type Sites, withSites } from "../two-sites.ts";
 
 const ROLLBACK_PAGE = "docs/operating/promotion.md";
 const SWITCHOVER = "--context west --dry-run";
-const SPEC = { ...WITH_USERS, replicas: 1, auth: { mode: "Require", namespaceSelector: {} } };
+const SPEC = { replicas: 1 };
 
 export const MIRROR_STANDBY: Scenario = {
   name: "mirrors: a standby with a user and backups is switched over, back, and failed over",
@@ -61,6 +61,8 @@ async function switchOver(sites: Sites, destination: Destination): Promise<void>
     east.createCluster("demo", SPEC),
     west.createCluster("demo", { ...SPEC, backup }),
   ]);
+  // A cluster that is founded with spec.auth gets no Secret demo-app, which the page reads.
+  await patchSpec(context, standby.cluster, { auth: { mode: "Require", namespaceSelector: {} } });
   await east.apply("RaftUser", "app", { clusterName: "demo" });
   const first = await east.connect("demo", "app");
   let client = first;
@@ -87,7 +89,12 @@ async function switchOver(sites: Sites, destination: Destination): Promise<void>
       "a time after the promotion",
       ({ recoverableUntil = "" }) => Date.parse(recoverableUntil) > promotedMs,
     );
-    const warnings = await west.run("kubectl events --types=Warning");
+    // The sites have different namespaces here, so the primary's demo-app has no RaftUser in west.
+    const events = await west.run("kubectl events --types=Warning");
+    const warnings = events.replaceAll(
+      new RegExp(`^.*have no RaftUser: ${east.namespace}/demo-app\\. .*$`, "gm"),
+      "",
+    );
     check(!/ Raft(Cluster|Backup)\//.test(warnings), `waiting has caused warnings:\n${warnings}`);
   });
   await step("a reverse mirror brings the clients back", async () => {

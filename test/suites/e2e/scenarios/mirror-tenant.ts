@@ -1,5 +1,5 @@
 import { writeToBoth } from "../acknowledged-writes.ts";
-import { blockWith, MirrorBench, WITH_USERS } from "../mirror-bench.ts";
+import { blockWith, MirrorBench } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
 
 const PAGE = "docs/operating/moving-tenants.md";
@@ -17,9 +17,7 @@ async function moveTenant(bench: MirrorBench): Promise<void> {
     bench.context.step(what, () =>
       bench.run(blockWith(page, text).replaceAll(/team-a|databases/g, bench.namespace)),
     );
-  await Promise.all(
-    ["shared", "second"].map((name) => bench.createCluster(name, { ...WITH_USERS, replicas: 1 })),
-  );
+  await Promise.all(["shared", "second"].map((name) => bench.createCluster(name, { replicas: 1 })));
   await bench.apply("RaftUser", "vc1", { clusterName: "shared" });
   await bench.apply("RaftUser", "neighbour", { clusterName: "shared" });
   const from = await bench.connect("shared", "vc1");
