@@ -11,7 +11,7 @@ import {
   type ChannelSecurity,
   openChannel,
 } from "../grpc/unary-client.ts";
-import { AUTH_NOT_ENABLED } from "../state-machine/kv/auth/auth-texts.ts";
+import { AUTH_NOT_ENABLED, USER_EXISTS } from "../state-machine/kv/auth/auth-texts.ts";
 import { callFailed, mayAskAnother, unless } from "./call-failure.ts";
 import { connectionProblem } from "./connection-problem.ts";
 import { EtcdError } from "./etcd-error.ts";
@@ -77,7 +77,13 @@ const ANSWER_BYTES_MAX = 256 * 1024 * 1024;
 const SILENCE_MAX_MS = 10_000;
 
 /** The methods that change data. They are never retried if their response is lost. */
-const WRITES: ReadonlySet<unknown> = new Set([KV.Put, KV.DeleteRange, KV.Txn, KV.Compact]);
+const WRITES: ReadonlySet<unknown> = new Set([
+  KV.Put,
+  KV.DeleteRange,
+  KV.Txn,
+  KV.Compact,
+  AUTH.UserAdd,
+]);
 
 /**
  * A client for the parts of the etcd v3 key-value API that the commands need. A write is sent to
@@ -168,6 +174,28 @@ export class KvClient {
   /** @throws EtcdError if the cluster refuses the call, or no member answers it. */
   async compact(revision: number): Promise<void> {
     await this.#call(KV.Compact, { revision });
+  }
+
+  /**
+   * Adds a user with roles. If the user exists with this password, it only gets the roles, so that
+   * an interrupted attempt can be repeated.
+   *
+   * @throws EtcdError
+   */
+  async addUser(user: Login, roles: readonly string[]): Promise<void> {
+    try {
+      await this.#call(AUTH.UserAdd, user);
+    } catch (error) {
+      const failure = error instanceof EtcdError ? error.failure : null;
+      const exists = failure?.kind === "call" && failure.error.details === USER_EXISTS.message;
+      const codes = [RPC_CODE.INVALID_ARGUMENT, RPC_CODE.FAILED_PRECONDITION];
+      if (!exists || (await unless(codes, this.#call(AUTH.Authenticate, user))) === null) {
+        throw error;
+      }
+    }
+    for (const role of roles) {
+      await this.#call(AUTH.UserGrantRole, { user: user.name, role });
+    }
   }
 
   /** The ids of the members whose volumes are short of space. @throws EtcdError */

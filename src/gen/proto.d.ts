@@ -19088,6 +19088,12 @@ export namespace raft {
             /** Hello rulesVersion. */
             rulesVersion: number;
 
+            /** Hello clientAuthMode. */
+            clientAuthMode: string;
+
+            /** Hello requiresClientTls. */
+            requiresClientTls: boolean;
+
             /**
              * Encodes the specified Hello message. Does not implicitly {@link raft.v1.Hello.verify|verify} messages.
              * @param message Hello message or plain object to encode
@@ -19147,6 +19153,12 @@ export namespace raft {
 
                 /** Hello rulesVersion */
                 rulesVersion?: (number|null);
+
+                /** Hello clientAuthMode */
+                clientAuthMode?: (string|null);
+
+                /** Hello requiresClientTls */
+                requiresClientTls?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -47321,6 +47321,8 @@ export const raft = $root.raft = (() => {
              * @property {string|null} [fromName] Hello fromName
              * @property {string|null} [fromClientAddress] Hello fromClientAddress
              * @property {number|null} [rulesVersion] Hello rulesVersion
+             * @property {string|null} [clientAuthMode] Hello clientAuthMode
+             * @property {boolean|null} [requiresClientTls] Hello requiresClientTls
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -47449,6 +47451,22 @@ export const raft = $root.raft = (() => {
             Hello.prototype.rulesVersion = 0;
 
             /**
+             * Hello clientAuthMode.
+             * @member {string} clientAuthMode
+             * @memberof raft.v1.Hello
+             * @instance
+             */
+            Hello.prototype.clientAuthMode = "";
+
+            /**
+             * Hello requiresClientTls.
+             * @member {boolean} requiresClientTls
+             * @memberof raft.v1.Hello
+             * @instance
+             */
+            Hello.prototype.requiresClientTls = false;
+
+            /**
              * Encodes the specified Hello message. Does not implicitly {@link raft.v1.Hello.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.Hello
@@ -47488,6 +47506,10 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 11, wireType 2 =*/90).string(message.fromClientAddress);
                 if (message.rulesVersion != null && $Object.hasOwnProperty.call(message, "rulesVersion") && message.rulesVersion !== 0)
                     writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.rulesVersion);
+                if (message.clientAuthMode != null && $Object.hasOwnProperty.call(message, "clientAuthMode") && message.clientAuthMode !== "")
+                    writer.uint32(/* id 13, wireType 2 =*/106).string(message.clientAuthMode);
+                if (message.requiresClientTls != null && $Object.hasOwnProperty.call(message, "requiresClientTls") && message.requiresClientTls !== false)
+                    writer.uint32(/* id 14, wireType 0 =*/112).bool(message.requiresClientTls);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -47638,6 +47660,24 @@ export const raft = $root.raft = (() => {
                                 message.rulesVersion = value;
                             else
                                 delete message.rulesVersion;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clientAuthMode = value;
+                            else
+                                delete message.clientAuthMode;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.requiresClientTls = value;
+                            else
+                                delete message.requiresClientTls;
                             continue;
                         }
                     }

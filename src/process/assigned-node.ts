@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import type { RunningNode } from "../api/node-access.ts";
+import type { MemberAccess } from "../api/process-control.ts";
 import { servedNodeOf } from "../api/served-node.ts";
 import type { NodeMetrics } from "../core/node-metrics.ts";
 import { FORMAT_VERSIONS, PEER_FORMAT_MIN } from "../model/format-versions.ts";
@@ -8,7 +9,7 @@ import type { RulesVersions } from "../state-machine/types.ts";
 import { GrpcTransport } from "../transport/grpc-transport.ts";
 import { Http2Dialer } from "../transport/http2-dialer.ts";
 import type { TransportMetrics } from "../transport/transport-metrics.ts";
-import type { Introduction } from "../transport/types.ts";
+import type { AdmittedStream, ClientRules, Introduction } from "../transport/types.ts";
 import { MIB } from "../utils/byte-units.ts";
 import type {
   AssignedOptions,
@@ -58,7 +59,8 @@ export interface AssignedNodeDependencies extends MachineDependencies {
   /** Called when the cluster membership that this node has applied may have changed. */
   readonly peersChanged: () => void;
   /** Is awaited before anything is read from an accepted stream of another member. */
-  readonly admitted: (stream: { readonly isEncrypted: boolean }) => Promise<void>;
+  readonly admitted: (stream: AdmittedStream) => Promise<void>;
+  readonly clientRules: () => ClientRules;
 }
 
 /**
@@ -137,6 +139,16 @@ export class AssignedNode {
     return new AssignedNode({ node, transport, machine: await created.start({ node, transport }) });
   }
 
+  /** Returns the users and fences that this node has applied, or null if it has none. */
+  access(isFrozen: boolean): MemberAccess | null {
+    const { kv } = this.served;
+    if (!kv || this.node.appliedState().isStateMissing) {
+      return null;
+    }
+    const [state, appliedIndex] = [kv.auth.state, kv.appliedIndex()];
+    return appliedIndex === 0 ? null : { state, appliedIndex, isFrozen };
+  }
+
   /** Runs the Raft node. Resolves when it is closed, or rejects with the error that stopped it. */
   async run(): Promise<void> {
     using _work = this.machine.whileRunning();
@@ -156,7 +168,7 @@ function createTransport(
 ): GrpcTransport {
   const { storage, clock, logger, transportMetrics, introduction } = dependencies;
   const { authorization, accepts, security, peersChanged, rulesVersions } = dependencies;
-  const { isAbandoned, abandoned, admitted } = dependencies;
+  const { isAbandoned, abandoned, admitted, clientRules } = dependencies;
   const { nodeId, clusterId } = options.identity;
   const { storeId } = storage.identity();
   const known = storage.memberBook().members.find((member) => member.nodeId === nodeId);
@@ -192,6 +204,7 @@ function createTransport(
       isAbandoned,
       abandoned,
       admitted,
+      clientRules,
       clock,
       random: Math.random,
       logger,

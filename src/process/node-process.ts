@@ -15,7 +15,6 @@ import { applySettings, type MemberSettings } from "../api/member-settings.ts";
 import { AnonymousCalls, authStatusOf } from "../api/auth/auth-status.ts";
 import type {
   CarriedAccess,
-  MemberAccess,
   MemberDivergence,
   ProcessControl,
   ProcessStatus,
@@ -139,7 +138,13 @@ export class NodeProcess implements ProcessControl {
     });
     this.tls = createTls(options, { ...dependencies, assigned: () => this.#assigned });
     const memberAuth = dependencies.kind.createMemberAuth(options, dependencies);
-    this.#clients = new ClientAccess({ memberAuth });
+    const hasOperator = (): boolean => this.#settings.scaleCommand !== null;
+    this.#clients = new ClientAccess(options, {
+      ...dependencies,
+      memberAuth,
+      tls: this.tls,
+      hasOperator,
+    });
     const registry = new Registry();
     this.#nodeMetrics = new NodeMetrics({ registry, clock: dependencies.clock });
     this.#transportMetrics = new TransportMetrics({ registry });
@@ -205,6 +210,7 @@ export class NodeProcess implements ProcessControl {
       this.#identityChanges = this.#restored.check();
       await this.#apply(this.#settings.remembered);
       await this.tls.storeOption();
+      await this.#clients.start();
       const addresses = await this.#ports.open();
       this.#clientPort = parseHostPort(addresses.client)?.port ?? null;
       this.#dependencies.crashPoint("after-listen");
@@ -259,7 +265,7 @@ export class NodeProcess implements ProcessControl {
       holdsClients: this.#bar.isBarred && this.#restored.isFit,
       isCheckingRestore: this.#restored.isChecking,
       restoreRefusal: this.#restored.refusal,
-      access: this.#access(),
+      access: this.#divergence() ? null : (this.#assigned?.access(!this.#isNodeRunning) ?? null),
       carriedAccess: this.#bar.isBarred ? (this.#restored.carrier?.status ?? null) : null,
     };
   }
@@ -271,15 +277,6 @@ export class NodeProcess implements ProcessControl {
 
   #kv(): KvStateMachine | null {
     return this.#assigned?.served.kv ?? null;
-  }
-
-  #access(): MemberAccess | null {
-    const kv = this.#kv();
-    if (!kv || this.#assigned?.node.appliedState().isStateMissing || this.#divergence() !== null) {
-      return null;
-    }
-    const [state, appliedIndex] = [kv.auth.state, kv.appliedIndex()];
-    return appliedIndex === 0 ? null : { state, appliedIndex, isFrozen: !this.#isNodeRunning };
   }
 
   async carryAccess(storeId: string, access: CarriedAccess): Promise<void> {
@@ -334,12 +331,12 @@ export class NodeProcess implements ProcessControl {
     await this.#assign(request, {
       name: "bootstrap",
       initial,
-      authMode: request.authMode ?? "Off",
+      authMode: request.authMode,
     });
   }
 
   async join(request: IdentityRequest): Promise<void> {
-    await this.#assign(request, { name: "join", initial: null, authMode: "Off" });
+    await this.#assign(request, { name: "join", initial: null, authMode: null });
   }
 
   /** Begins a cluster together with other members, which must be given the same initial state. */
@@ -347,7 +344,7 @@ export class NodeProcess implements ProcessControl {
     request: IdentityRequest,
     initial: NonNullable<IdentityAssignment["initial"]>,
   ): Promise<void> {
-    await this.#assign(request, { name: "bootstrap", initial, authMode: "Off" });
+    await this.#assign(request, { name: "bootstrap", initial, authMode: null });
   }
 
   /**
@@ -573,13 +570,12 @@ export class NodeProcess implements ProcessControl {
     }
     if (needsIdentity(this.#storage.identity(), request)) {
       const { clusterId, nodeId } = request;
-      const initial = this.#restored.begin(step);
-      await this.#clients.require(step.authMode);
+      const initial = this.#restored.begin(step, this.#clients.foundingMode(step.authMode));
+      if (step.name === "bootstrap") {
+        await this.#clients.found(step.authMode);
+      }
       crashPoint(`before-${step.name}`);
       try {
-        if (step.name === "bootstrap") {
-          await this.tls.decide("Prefer");
-        }
         await this.#storage.assign({ clusterId, nodeId, initial });
         crashPoint(`after-${step.name}-durable`);
         await this.#startNode({ clusterId, nodeId });
@@ -624,7 +620,8 @@ export class NodeProcess implements ProcessControl {
         authorization: () => adminToken.authorization(),
         accepts: (authorization) => adminToken.accepts(authorization),
         security: () => this.tls.outgoing(),
-        admitted: ({ isEncrypted }) => this.tls.decide(isEncrypted ? "Prefer" : "Off"),
+        admitted: (stream) => this.#clients.follow(stream),
+        clientRules: () => this.#clients.rules,
         crashPoint,
         peersChanged: () => void this.#followMembership(),
         repairs: this.#integrity.repairs,
@@ -726,6 +723,9 @@ export class NodeProcess implements ProcessControl {
           ? "the client port opens: this node is a member of its cluster"
           : "the client port closes: this node is no longer a member that can serve",
       );
+      if (isMember) {
+        this.#clients.warnIfOpen(this.#kv()?.auth.state.mode);
+      }
       this.#admission = isMember ? this.#ports.admitClients() : this.#ports.refuseClients();
       this.#admission.catch((error: unknown) => this.#fail(error));
     }

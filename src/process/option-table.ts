@@ -21,7 +21,7 @@ import {
 } from "../model/history-holds.ts";
 import { AUTH_MODES, type AuthMode } from "../state-machine/kv/commands/auth-change.ts";
 import type { CreateStateMachine, StateMachineCore } from "../state-machine/types.ts";
-import { PEER_MODES } from "../tls/policy.ts";
+import { CLIENT_MODES, PEER_MODES } from "../tls/policy.ts";
 import { CONNECTIONS_MAX_DEFAULT } from "../utils/connection-limit.ts";
 import { MEMORY_LIMIT_MIB_MIN } from "./memory/memory-plan.ts";
 import {
@@ -94,6 +94,13 @@ export function declareOptions(option: DeclareOption) {
       default: "",
       help: "without the operator: Prefer encrypts this member's connections to the others, and Require also refuses plaintext on its peer and admin ports; default: the mode on the volume. A new member with --tls-dir uses Prefer unless its peers send plaintext",
       parse: optional(oneOf(...PEER_MODES)),
+    }),
+    clientTls: option({
+      name: "client-tls",
+      placeholder: CLIENT_MODES.join("|"),
+      default: "",
+      help: "without the operator: whether the client port accepts only plaintext, both, or only TLS; default: the mode on the volume. With --tls-dir, a new cluster that requires a login uses Require unless its client port is on loopback, and a member that joins does what its peers do",
+      parse: optional(oneOf(...CLIENT_MODES)),
     }),
     listen: {
       client: option({
@@ -172,7 +179,7 @@ export function declareOptions(option: DeclareOption) {
       name: "auth-mode",
       placeholder: "Off|Allow|Require",
       default: "",
-      help: "custom state machines only: whether clients need a certificate or the admin token; default: the mode that the operator has set, else Off",
+      help: "without the operator: whether clients must log in; default: the mode on the volume. A new cluster uses Require unless its client port is on loopback, and a member that joins does what its peers do. The key-value store uses this option only for a new cluster",
       parse: optional(authMode),
     }),
     tickMs: option({

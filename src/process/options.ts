@@ -82,7 +82,7 @@ function readOptions(reader: OptionReader, isEmbedded: boolean): NodeProcessOpti
   const options = declareOptions(reader.option);
   const isModule = options.stateMachine.kind === "module";
   const isCustom = isEmbedded || isModule;
-  reader.problems.push(...conflictsIn(options, { isModule, isCustom }));
+  reader.problems.push(...conflictsIn(options, { isModule }));
   const forKeys = NODE_OPTION_NAMES.filter((name) => NODE_OPTION_SPECS[name]?.isForKeys);
   return {
     ...options,
@@ -95,7 +95,7 @@ function readOptions(reader: OptionReader, isEmbedded: boolean): NodeProcessOpti
 /** Yields a sentence for each pair of options that do not fit together. */
 function* conflictsIn(
   options: Declared,
-  { isModule, isCustom }: { readonly isModule: boolean; readonly isCustom: boolean },
+  { isModule }: { readonly isModule: boolean },
 ): Generator<string> {
   const { heartbeatTicks, electionTicks, limits } = options;
   if (heartbeatTicks >= electionTicks) {
@@ -112,8 +112,8 @@ function* conflictsIn(
   if ((options.peerTls ?? "Off") !== "Off" && options.tlsDir === null) {
     yield `--peer-tls=${options.peerTls} needs a certificate: give --tls-dir=DIR, or use --peer-tls=Off`;
   }
-  if (options.authMode !== null && !isCustom) {
-    yield "--auth-mode is for a custom state machine: with --state-machine=kv, use spec.auth.mode or etcdctl auth enable";
+  if (options.clientTls === "Require" && options.tlsDir === null) {
+    yield "--client-tls=Require needs a certificate: give --tls-dir=DIR, or use --client-tls=Allow";
   }
   if (limits.proposalsPendingBytesMax < limits.requestBytesMax) {
     yield `--proposals-pending-bytes-max must be at least --request-bytes-max, found ${limits.proposalsPendingBytesMax} and ${limits.requestBytesMax}`;

@@ -24,6 +24,7 @@ import { SlowLog } from "../api/tracing/slow-log.ts";
 import { Activity } from "../api/usage/activity.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
 import type { AbandonedClusters } from "./identity/abandoned-clusters.ts";
+import { isNewMember } from "./identity/identity-checks.ts";
 import type { RecoverableStorage } from "./identity/recover-storage.ts";
 import type { MachineKind } from "./machines/machine-kind.ts";
 import { registerHoldMetrics } from "./holds/hold-metrics.ts";
@@ -66,6 +67,8 @@ export interface NodeProcessDependencies {
   /** The addresses of peers that an embedded member knows before it has a member list. */
   readonly knownPeers?: ReadonlySet<string>;
   readonly adminToken: AdminTokens;
+  /** True for an embedded member without a token file, whose admin token anybody can know. */
+  readonly hasPublicToken?: boolean;
   readonly abandoned: AbandonedClusters;
   readonly memory: MemoryPlan;
   /** Returns the current memory limit, which may differ from the one that `memory` is based on. */
@@ -119,10 +122,6 @@ export function createTls(
   parts: NodeProcessDependencies & Pick<ProcessParts, "assigned">,
 ): NodeTls {
   const { storage, knownPeers, assigned } = parts;
-  // A volume that has joined a cluster has no voters until its leader has reached it.
-  const isNew =
-    storage.identity().kind === "unassigned" ||
-    storage.initialState().confState.voters.length === 0;
   // Each member may have a certificate for its own name alone, and a new member must reach its
   // peers before it has their names in its member list.
   const others = () => [...(knownPeers ?? []), ...(assigned()?.transport.peerAddresses ?? [])];
@@ -131,7 +130,8 @@ export function createTls(
       certificateDir: options.tlsDir,
       dataDir: options.dataDir,
       peerMode: options.peerTls,
-      isNew,
+      clientMode: options.clientTls,
+      isNew: isNewMember(storage),
     },
     { ...parts, memberHosts: () => memberHosts(options, storage, others()) },
   );

@@ -5,7 +5,7 @@ import { errorText } from "../utils/thrown.ts";
 import { CertificateFolder, type Credentials } from "./certificate-folder.ts";
 import { Entrance, type EntranceOptions } from "./entrance.ts";
 import { ExpiringClients } from "./expiring-clients.ts";
-import type { PeerMode, TlsPolicy } from "./policy.ts";
+import type { ClientMode, PeerMode, TlsPolicy } from "./policy.ts";
 import type { RevokedName } from "./revoked-names.ts";
 import type { OutgoingSecurity } from "./secure-socket.ts";
 import { readStoredPolicy, storePolicy } from "./stored-policy.ts";
@@ -20,6 +20,8 @@ export interface NodeTlsOptions {
   readonly dataDir: string;
   /** The value of `--peer-tls`, which takes precedence over the mode of any policy. */
   readonly peerMode?: PeerMode | null;
+  /** The value of `--client-tls`, which takes precedence over the mode of any policy. */
+  readonly clientMode?: ClientMode | null;
   /** True if the volume has neither founded a cluster nor been reached by one that it joins. */
   readonly isNew?: boolean;
 }
@@ -65,6 +67,9 @@ export class NodeTls {
   readonly #dependencies: NodeTlsDependencies;
   readonly #entrances = new Set<Entrance>();
   readonly #fixedPeerMode: PeerMode | null;
+  readonly #fixedClientMode: ClientMode | null;
+  /** True once a caller of the admin port has chosen the policy, which no default may replace. */
+  #isPolicyGiven = false;
   #policy: TlsPolicy;
   /** The policy on disk, which differs from the one in effect until a new peer mode is stored. */
   #stored: TlsPolicy;
@@ -87,6 +92,7 @@ export class NodeTls {
     this.expiringClients = new ExpiringClients(dependencies);
     this.#folder = path === null ? null : new CertificateFolder({ path }, dependencies);
     this.#fixedPeerMode = options.peerMode ?? null;
+    this.#fixedClientMode = options.clientMode ?? null;
     this.#stored = readStoredPolicy(dataDir);
     this.#policy = this.#withFixedMode(this.#stored);
     this.#isUndecided = options.isNew === true && this.isPlaintextByDefault;
@@ -117,6 +123,16 @@ export class NodeTls {
   }
 
   /**
+   * Makes a new member with a certificate folder refuse plaintext clients, unless an option or a
+   * policy says otherwise. Rejects if that cannot be stored.
+   */
+  async requireOfClients(): Promise<void> {
+    if (this.#folder !== null && !this.#isPolicyGiven) {
+      await this.#change(() => this.#withFixedMode({ ...this.#policy, client: "Require" }));
+    }
+  }
+
+  /**
    * Leaves the mode to an operator, even if that has sent no policy yet. An operator passes the
    * certificate folder before its files are usable, and switches to TLS once all members can.
    */
@@ -124,11 +140,10 @@ export class NodeTls {
     this.#isUndecided = false;
   }
 
-  /** Stores the mode of `--peer-tls`, so that it outlasts a downgrade to a release without it. */
+  /** Stores the modes of the options, so that they outlast a start without them. */
   async storeOption(): Promise<void> {
-    if (this.#fixedPeerMode !== null) {
-      this.setPolicy(this.#policy);
-      await this.#storing;
+    if (this.#fixedPeerMode !== null || this.#fixedClientMode !== null) {
+      await this.#tryToStore(this.#policy, { isDecision: false });
     }
   }
 
@@ -150,8 +165,13 @@ export class NodeTls {
    * stored on disk. If storing fails, it must be set again.
    */
   setPolicy(policy: TlsPolicy): void {
+    this.#isPolicyGiven = true;
+    void this.#tryToStore(policy, { isDecision: true });
+  }
+
+  async #tryToStore(policy: TlsPolicy, options: { readonly isDecision: boolean }): Promise<void> {
     const { logger } = this.#dependencies;
-    this.#change(() => this.#withFixedMode(policy)).catch((error: unknown) => {
+    await this.#change(() => this.#withFixedMode(policy), options).catch((error: unknown) => {
       logger.warn("the rules for connections cannot be stored", { error: errorText(error) });
     });
   }
@@ -165,18 +185,25 @@ export class NodeTls {
   }
 
   #withFixedMode(policy: TlsPolicy): TlsPolicy {
-    return { ...policy, peers: this.#fixedPeerMode ?? policy.peers };
+    return {
+      ...policy,
+      client: this.#fixedClientMode ?? policy.client,
+      peers: this.#fixedPeerMode ?? policy.peers,
+    };
   }
 
-  /** Calls `next` for the new policy once all earlier changes are complete. */
-  #change(next: () => TlsPolicy): Promise<void> {
+  /**
+   * Calls `next` for the new policy once all earlier changes are complete. `isDecision` says that
+   * the change settles the mode between members.
+   */
+  #change(next: () => TlsPolicy, { isDecision = true } = {}): Promise<void> {
     const changed = this.#storing.then(async () => {
       const policy = next();
       if (!isDeepStrictEqual(policy, this.#stored)) {
         await storePolicy(this.#dataDir, policy);
         this.#stored = policy;
       }
-      this.#isUndecided = false;
+      this.#isUndecided &&= !isDecision;
       if (!isDeepStrictEqual(policy, this.#policy)) {
         this.#policy = policy;
         this.#dependencies.logger.info("the rules for connections changed", { ...policy });

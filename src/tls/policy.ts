@@ -18,7 +18,7 @@ export interface TlsPolicy {
   readonly peers: PeerMode;
 }
 
-export const CLIENT_MODES: readonly ClientMode[] = ["Off", "Allow", "Require"];
+export const CLIENT_MODES: readonly [ClientMode, ...ClientMode[]] = ["Off", "Allow", "Require"];
 export const CLIENT_CERTIFICATES: readonly ClientCertificates[] = ["None", "Optional", "Require"];
 export const PEER_MODES: readonly [PeerMode, ...PeerMode[]] = ["Off", "Prefer", "Require"];
 

@@ -20,6 +20,8 @@ import { malformed, TransportError } from "./transport-error.ts";
 import type { PeerMetrics, TransportMetrics } from "./transport-metrics.ts";
 import {
   type IdentifyPeer,
+  type AdmittedStream,
+  type ClientRules,
   type Introduction,
   type PeerAddress,
   type PeerContact,
@@ -105,7 +107,8 @@ export interface GrpcTransportDependencies {
    * Called for each incoming stream whose handshake proves that it is from a member of this
    * cluster. The stream is read only when the promise has resolved, and ends if it rejects.
    */
-  readonly admitted?: (stream: { readonly isEncrypted: boolean }) => Promise<void>;
+  readonly admitted?: (stream: AdmittedStream) => Promise<void>;
+  readonly clientRules?: () => ClientRules;
   readonly clock: Clock;
   /** Returns a random number in [0, 1). */
   readonly random: () => number;
@@ -350,7 +353,7 @@ export class GrpcTransport implements Transport {
     const hello = await this.#readHello(source, decodeMessagesHello);
     const stream = this.#admit(this.#messageStreams, { hello, source, context });
     try {
-      await this.#reportAdmitted(context);
+      await this.#reportAdmitted(hello, context);
       // A peer has opened a stream to this node, and it also listens on the IP address that it
       // called from. Remember that address, so that this node can connect back even if it has just
       // restarted and DNS is down.
@@ -400,7 +403,7 @@ export class GrpcTransport implements Transport {
     const receiver = this.#running();
     const stream = this.#admit(this.#snapshotStreams, { hello, source, context });
     try {
-      await this.#reportAdmitted(context);
+      await this.#reportAdmitted(hello, context);
       yield* this.#snapshotReceiver.receive(hello, {
         requests: source,
         receiver,
@@ -465,6 +468,7 @@ export class GrpcTransport implements Transport {
     this.#epoch += 1;
     const { clusterId, self } = this.#options;
     const introduction = this.#dependencies.introduction?.();
+    const clientRules = this.#dependencies.clientRules?.();
     return {
       clusterId,
       from: self,
@@ -474,6 +478,7 @@ export class GrpcTransport implements Transport {
       epoch: this.#epoch,
       rulesVersion: this.#options.rulesVersion ?? RULES_VERSION_FIRST,
       ...(introduction === undefined ? {} : { introduction }),
+      ...(clientRules === undefined ? {} : { clientRules }),
     };
   }
 
@@ -566,9 +571,12 @@ export class GrpcTransport implements Transport {
     return stream;
   }
 
-  async #reportAdmitted({ identity = null }: PeerCallContext): Promise<void> {
+  async #reportAdmitted(
+    { clientRules }: Hello,
+    { identity = null }: PeerCallContext,
+  ): Promise<void> {
     // A member that uses TLS always shows its certificate.
-    await this.#dependencies.admitted?.({ isEncrypted: identity !== null });
+    await this.#dependencies.admitted?.({ isEncrypted: identity !== null, clientRules });
   }
 
   #isFromAbandoned({ clusterId }: Hello): boolean {

@@ -1,7 +1,7 @@
 import type { NodeId } from "../raft/index.ts";
 import { OTHER_CLUSTER } from "./other-cluster.ts";
 import { TransportError } from "./transport-error.ts";
-import type { Introduction, PeerAddress } from "./types.ts";
+import type { ClientRules, Introduction, PeerAddress } from "./types.ts";
 
 /** A range of format versions, which cover log entries, snapshots, streams and records on disk. */
 export interface VersionRange {
@@ -25,6 +25,8 @@ export interface Hello {
   readonly epoch: number;
   /** How clients reach the caller. It is missing if the caller serves no clients. */
   readonly introduction?: Introduction;
+  /** It is missing if the caller requires nothing of its clients, or does not say. */
+  readonly clientRules?: ClientRules;
   /** The newest version of the user's state machine code that the calling peer knows. */
   readonly rulesVersion?: number;
 }

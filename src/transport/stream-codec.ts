@@ -266,6 +266,8 @@ function toProto(hello: Hello): raft.v1.Hello.$Properties {
     fromName: hello.introduction?.name ?? "",
     fromClientAddress: hello.introduction?.clientAddress ?? "",
     rulesVersion: hello.rulesVersion ?? 0,
+    clientAuthMode: hello.clientRules?.authMode ?? "",
+    requiresClientTls: hello.clientRules?.requiresTls ?? false,
   };
 }
 
@@ -285,6 +287,7 @@ function fromProto(hello: raft.v1.Hello.$Properties | null | undefined): Hello {
     versions: { min: hello.formatVersionMin ?? 0, max: hello.formatVersionMax ?? 0 },
     epoch: integer(hello.epoch, "stream epoch"),
     ...introductionOf(hello),
+    ...clientRulesOf(hello),
     ...(hello.rulesVersion ? { rulesVersion: hello.rulesVersion } : {}),
   };
 }
@@ -293,6 +296,12 @@ function introductionOf(hello: raft.v1.Hello.$Properties): Pick<Hello, "introduc
   const name = hello.fromName ?? "";
   const clientAddress = hello.fromClientAddress ?? "";
   return name === "" && clientAddress === "" ? {} : { introduction: { name, clientAddress } };
+}
+
+function clientRulesOf(hello: raft.v1.Hello.$Properties): Pick<Hello, "clientRules"> {
+  const authMode = hello.clientAuthMode ?? "";
+  const requiresTls = hello.requiresClientTls ?? false;
+  return authMode === "" && !requiresTls ? {} : { clientRules: { authMode, requiresTls } };
 }
 
 function integer(value: number | null | undefined, field: string): number {

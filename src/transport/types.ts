@@ -51,6 +51,19 @@ export interface Introduction {
   readonly clientAddress: string;
 }
 
+/** What a member requires of its clients. */
+export interface ClientRules {
+  /** The authentication mode of a custom state machine, or "" if the member keeps none. */
+  readonly authMode: string;
+  readonly requiresTls: boolean;
+}
+
+/** What an accepted stream says about the member that has opened it. */
+export interface AdmittedStream {
+  readonly isEncrypted: boolean;
+  readonly clientRules?: ClientRules | undefined;
+}
+
 /**
  * The IP address at which a peer is found now. It bypasses DNS, which may return the peer's
  * previous address for a minute: records live 30 seconds in many Kubernetes clusters, and caches

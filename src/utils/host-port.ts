@@ -21,3 +21,8 @@ export function formatHostPort({ host, port }: HostPort): string {
 export function withoutIpv6Prefix(address: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/, "");
 }
+
+/** Names such as 127.example.com do not count as loopback, because they may resolve to anything. */
+export function isLoopback(host: string): boolean {
+  return /^(?:127(?:\.\d{1,3}){3}|localhost|::1)$/.test(host);
+}

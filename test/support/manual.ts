@@ -80,6 +80,8 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   "raft top shared": "needs busy tenants; test/integration/tenants/top.test.ts has them",
   "slow request": "needs such calls; test/integration/tenants/request-logs.test.ts makes them",
   '"msg":"audit"': "the same",
+  "raftctl user add root":
+    "needs a member at the example's address; test/integration/server/closed-founding.test.ts runs it",
   "user remove": "needs a restored user; the same scenario has one",
   "age-keygen -o new.key": "needs age beside Kubernetes; a scenario rotates such a key",
   "--encryption-key backup.key":

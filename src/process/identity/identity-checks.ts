@@ -42,6 +42,13 @@ export function checkSameOrigin(
   }
 }
 
+/** Returns true until the volume has founded a cluster, or has received the state of one. */
+export function isNewMember(storage: Pick<Storage, "identity" | "initialState">): boolean {
+  return (
+    storage.identity().kind === "unassigned" || storage.initialState().confState.voters.length === 0
+  );
+}
+
 export function lastTermOf(storage: Storage): number {
   const result = storage.term(storage.lastIndex());
   return result.kind === "term" ? result.term : 0;

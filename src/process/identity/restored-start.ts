@@ -14,8 +14,8 @@ type Initial = IdentityAssignment["initial"];
 export interface Beginning {
   readonly name: IdentityStep;
   readonly initial: Initial;
-  /** The least strict authentication mode with which a new cluster may begin. */
-  readonly authMode: AuthMode;
+  /** The authentication mode that Bootstrap has asked for, if any. */
+  readonly authMode: AuthMode | null;
 }
 
 /** The status has to stay small, whatever a state machine throws. */
@@ -112,11 +112,12 @@ export class RestoredStart {
 
   /**
    * Returns the state with which the node begins. Call it only after `check`. A custom state
-   * machine uses log indexes as ids, so its log continues after that of the backup.
+   * machine uses log indexes as ids, so its log continues after that of the backup. The key-value
+   * store begins with an authentication mode that is at least `floor`.
    *
    * @throws RpcError FAILED_PRECONDITION if the volume was restored and must not be used this way.
    */
-  begin({ name, initial, authMode }: Beginning): Initial {
+  begin({ name, initial }: Beginning, floor: AuthMode): Initial {
     const isFilled = this.#storage.isFilled?.() === true;
     const voters = initial?.metadata.confState.voters.length ?? 0;
     const facts = { misfit: this.#refusal, isShared: this.#restored !== null && voters > 1 };
@@ -126,7 +127,7 @@ export class RestoredStart {
     }
     if (initial !== null && this.#kind.carriesAccess) {
       // These rows are in no log entry. Later members get them with their first snapshot.
-      return { ...initial, rows: this.#carrier.rowsFor(authMode) };
+      return { ...initial, rows: this.#carrier.rowsFor(floor) };
     }
     if (initial === null || this.#restored === null) {
       return initial;

@@ -22,6 +22,8 @@ export class StoredAuthMode implements ModeSetting {
   readonly #isFixed: boolean;
   readonly #logger: Pick<Logger, "info">;
   #mode: AuthMode | null;
+  /** False while the mode of the option may differ from that in the file. */
+  #isStored: boolean;
   /** Changes are written one after another. */
   #storing: Promise<unknown> = Promise.resolve();
 
@@ -33,6 +35,7 @@ export class StoredAuthMode implements ModeSetting {
     this.#dataDir = dataDir;
     this.#logger = logger;
     this.#isFixed = authMode !== null;
+    this.#isStored = authMode === null || readText(join(dataDir, FILE_NAME)) === authMode;
     this.#mode = authMode ?? readMode(join(dataDir, FILE_NAME));
   }
 
@@ -48,10 +51,10 @@ export class StoredAuthMode implements ModeSetting {
   }
 
   async #store(mode: AuthMode | null): Promise<void> {
-    if (mode === this.#mode) {
+    if (mode === this.#mode && this.#isStored) {
       return;
     }
-    if (this.#isFixed) {
+    if (mode !== this.#mode && this.#isFixed) {
       const message = `this member was started with --auth-mode=${this.#mode}: remove that option to change the mode`;
       throw new RpcError(RPC_CODE.FAILED_PRECONDITION, message);
     }
@@ -68,15 +71,20 @@ export class StoredAuthMode implements ModeSetting {
       throw new RpcError(RPC_CODE.FAILED_PRECONDITION, message);
     }
     this.#mode = mode;
+    this.#isStored = true;
     this.#logger.info("the authentication mode changed", { mode });
   }
 }
 
+function readText(path: string): string | null {
+  return mayExist(path) ? readFileSync(path, "utf8").trim() : null;
+}
+
 function readMode(path: string): AuthMode | null {
-  if (!mayExist(path)) {
+  const text = readText(path);
+  if (text === null) {
     return null;
   }
-  const text = readFileSync(path, "utf8").trim();
   const mode = AUTH_MODES.find((one) => one === text);
   if (mode === undefined) {
     throw new ConfigurationError(

@@ -1,15 +1,11 @@
 import { rowStateMachine } from "../../state-machine/rows/row-state-machine.ts";
 import type { StampedRowRules } from "../../state-machine/rows/types.ts";
 import type { CreateStateMachine, StateMachineCore } from "../../state-machine/types.ts";
-import { formatHostPort, parseHostPort } from "../../utils/host-port.ts";
+import { formatHostPort, isLoopback, parseHostPort } from "../../utils/host-port.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { type NodeProcessOptions, parseNodeOptions } from "../options.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 
-/**
- * Matches loopback hosts. It excludes names such as 127.example.com, which may resolve to anything.
- */
-const LOOPBACK = /^(?:127(?:\.\d{1,3}){3}|localhost|::1)$/;
 const MEMORY_LIMIT_MIB_DEFAULT = "256";
 
 export interface MemberOptions {
@@ -65,7 +61,7 @@ export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions
     if (parsed === null || parsed.port === 0) {
       return [`an address must be host:port, found ${JSON.stringify(one)}`];
     }
-    return hasToken || LOOPBACK.test(parsed.host)
+    return hasToken || isLoopback(parsed.host)
       ? []
       : [`${one} is not on this machine: set nodeOptions["admin-token-file"] on every member`];
   });
@@ -96,7 +92,7 @@ export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions
     }
     for (const port of ["peer", "admin"] as const) {
       // Members without a token file use a fixed, public token, so these ports must be on loopback.
-      if (!LOOPBACK.test(listen[port].host) && formatHostPort(listen[port]) !== address) {
+      if (!isLoopback(listen[port].host) && formatHostPort(listen[port]) !== address) {
         problems.push(
           `nodeOptions["listen-${port}"] is ${formatHostPort(listen[port])}, which other machines may reach: set nodeOptions["admin-token-file"] on every member`,
         );

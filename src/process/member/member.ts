@@ -213,6 +213,7 @@ export async function startMember(options: MemberOptions): Promise<Member> {
   const knownPeers = new Set(peers);
   const process = new NodeProcess(node, {
     knownPeers,
+    hasPublicToken: !hasToken,
     kind,
     storage,
     adminToken,

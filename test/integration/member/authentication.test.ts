@@ -51,11 +51,14 @@ async function prepare() {
     const { certificate: cert, key } = await signer.issueTo(name);
     return { tls: { ca: members.certificate, cert, key } };
   };
-  return { folder, start, tlsOf };
+  return { folder, address, start, tlsOf };
 }
 
 /** Returns the caller's name as a command and a query see it. */
-async function namesOf(member: Member, options: Parameters<typeof connect>[1] = {}) {
+async function namesOf(
+  member: { readonly addresses: { readonly client: string } },
+  options: Parameters<typeof connect>[1] = {},
+) {
   using client = connect([member.addresses.client], { timeoutMs: 60_000, ...options });
   return [String(await client.session().propose("1")), String(await client.query("1"))];
 }
@@ -122,6 +125,42 @@ describe("the clients of a custom state machine", () => {
     await restarted.close();
     await writeFile(join(folder, "data/auth-mode"), "Requ");
     await expect(start()).rejects.toThrow('must hold Off, Allow or Require, found "Requ"');
+  });
+
+  it("keep needing credentials without the option, until it names another mode", async () => {
+    const { start } = await prepare();
+    await (await start({ "auth-mode": "Require" })).close();
+
+    const closed = await start();
+    await expect(namesOf(closed)).rejects.toMatchObject(REFUSED);
+    await closed.close();
+    await (await start({ "auth-mode": "Off" })).close();
+
+    expect(await namesOf(await start())).toEqual(["null", "null"]);
+  });
+
+  it("need credentials and TLS in a new cluster that other machines can reach", async () => {
+    const { start, tlsOf } = await prepare();
+    const member = await start({ "listen-client": "0.0.0.0:0" });
+    const addresses = { client: member.addresses.client.replace("0.0.0.0", "127.0.0.1") };
+    const { tls } = await tlsOf("broker");
+
+    expect(await namesOf({ addresses }, { tls })).toEqual(['"broker"', '"broker"']);
+    await expect(namesOf({ addresses }, { tls: { ca: tls.ca } })).rejects.toMatchObject(REFUSED);
+    const target = { address: member.addresses.admin, token: TOKEN };
+    expect((await new AdminClient().status(target, CALL)).tls?.policy.client).toBe("Require");
+    expect(await member.query(1)).toBeNull();
+  });
+
+  it("are not closed behind the public token, by default or by the folder", async () => {
+    const { folder, address, start } = await prepare();
+    const options = { folder: join(folder, "data"), address, peers: [], stateMachine: WHO };
+    const exposed = startMember({ ...options, nodeOptions: { "listen-client": "0.0.0.0:0" } });
+    await expect(exposed).rejects.toThrow("the default admin token is public");
+
+    await (await start({ "auth-mode": "Require" })).close();
+
+    await expect(startMember(options)).rejects.toThrow("the default admin token is public");
   });
 
   it("cannot be required with the public token of members on one machine", async () => {

@@ -11,12 +11,17 @@ import { restoreVolume } from "../../../src/snapshot-files/restored-volume.ts";
 import type { AuthMode } from "../../../src/state-machine/kv/commands/auth-change.ts";
 import { eventually } from "../../support/eventually.ts";
 import { KvDriver, put } from "../../support/kv-driver.ts";
+import { commandOf } from "../../support/programs.ts";
 import { type RaftNodeProcess, TOKEN } from "../../support/raft-node-process.ts";
+import { startProgram } from "../../support/raftctl-child.ts";
+import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
 import { dataFolder, newFolder, startCluster, startNode } from "../../support/test-members.ts";
 import { bytes, TestClient, text } from "./grpc-client.ts";
 
 const { AUTH_MODE_OFF: OFF, AUTH_MODE_ALLOW: ALLOW, AUTH_MODE_REQUIRE: REQUIRE } = raft.v1.AuthMode;
 const COUNTER = `--state-machine=${fileURLToPath(new URL("counter-machine.mjs", import.meta.url))}`;
+const EXPOSED = "--listen-client=0.0.0.0:0";
+const { CLIENT_ALLOW, CLIENT_REQUIRE } = raft.v1.TlsPolicy.ClientMode;
 const SIGNAL = new AbortController().signal;
 const NO_LOGIN = { details: "etcdserver: user name is empty" };
 
@@ -27,7 +32,7 @@ function clientOf(address: string): TestClient {
 }
 
 async function expectClosed(node: RaftNodeProcess): Promise<void> {
-  const client = clientOf(node.addresses.client);
+  const client = clientOf(`127.0.0.1:${node.port("client")}`);
   const read = client.unary(KV.Range, { key: bytes("a"), serializable: true });
   await expect(read).rejects.toMatchObject(NO_LOGIN);
   await expect(client.put("a", "anonymous")).rejects.toMatchObject(NO_LOGIN);
@@ -104,4 +109,107 @@ describe("the authentication mode of Bootstrap", () => {
 
     expect(await node.status()).toMatchObject({ clusterId: "test", memberAuth: { mode: REQUIRE } });
   });
+});
+
+async function tlsOption(): Promise<string> {
+  const tlsDir = join(await newFolder(), "tls");
+  const authority = await TestCa.create("cluster");
+  await writeCertificates(tlsDir, { pair: await authority.issue(), trusted: [authority] });
+  return `--tls-dir=${tlsDir}`;
+}
+
+/** Returns the authentication mode of either kind of state machine, and the client TLS mode. */
+async function modesOf(node: RaftNodeProcess): Promise<readonly unknown[]> {
+  const { auth, memberAuth, tls } = await node.status();
+  return [(memberAuth ?? auth)?.mode || OFF, tls?.policy?.client];
+}
+
+describe("a member without an operator whose client port is not on loopback", () => {
+  it("founds a closed store, whose first user raftctl adds with the admin token", async () => {
+    const node = await startNode({ args: [EXPOSED] });
+    await node.lead();
+    await expectClosed(node);
+    expect(node.logLines.join()).toContain("raftctl user add root");
+    const endpoint = `127.0.0.1:${node.port("client")}`;
+    const token = `--admin-token-file=${join(node.folder, "token")}`;
+    const add = async (password: string) => {
+      const words = ["user", "add", "root", `--endpoint=${endpoint}`, token, "--timeout=240"];
+      const piped = ["sh", "-c", 'printf %s "$PASSWORD" | "$@"', "sh"] as const;
+      const environment = { PATH: process.env["PATH"], HOME: node.folder, PASSWORD: password };
+      return await startProgram([...piped, ...commandOf("raftctl"), ...words], environment)
+        .finished;
+    };
+
+    expect(await add("secret\n")).toMatchObject({ code: 0 });
+
+    const client = clientOf(endpoint);
+    const login = await client.unary(AUTH.Authenticate, { name: "root", password: "secret" });
+    expect((await client.unary(AUTH.UserList, {}, login)).users).toEqual(["root"]);
+    const [same, other, none] = await Promise.all([add("secret"), add("other"), add("\n")]);
+    expect(same).toMatchObject({ code: 0 });
+    expect(other).toMatchObject({ code: 1, stderr: expect.stringContaining("already exists") });
+    expect(none).toMatchObject({ code: 64, stderr: expect.stringContaining("is empty") });
+  });
+
+  it.each([
+    ["--auth-mode=Off", OFF],
+    ["--client-tls=Allow", REQUIRE],
+  ])("admits plaintext with %s", async (option, mode) => {
+    const node = await startNode({ args: [EXPOSED, await tlsOption(), option] });
+
+    await node.lead();
+
+    expect(await modesOf(node)).toEqual([mode, CLIENT_ALLOW]);
+  });
+
+  it("leaves both modes to an operator, even if that names none", async () => {
+    const node = await startNode({ args: [EXPOSED, await tlsOption()] });
+    const settings = { scaleCommand: "kubectl scale" };
+    await clientOf(node.addresses.admin).unary(ADMIN.Status, settings, { token: TOKEN });
+
+    await node.lead();
+
+    expect(await modesOf(node)).toEqual([OFF, CLIENT_ALLOW]);
+  });
+
+  describe.each([
+    ["the key-value store", []],
+    ["a custom state machine", [COUNTER]],
+  ])("with %s", (_name, machine) => {
+    it("requires a login and TLS, as does a member on loopback that joins it", async () => {
+      const argsOf = new Map([[1, [EXPOSED]]]);
+      const cluster = await startCluster({ args: [...machine, await tlsOption()], argsOf });
+      await (await cluster.joinAsLearner(2)).ready();
+
+      const restarted = await cluster.restart(2);
+
+      expect(await modesOf(cluster.node(1))).toEqual([REQUIRE, CLIENT_REQUIRE]);
+      await eventually(async () =>
+        expect(await modesOf(restarted)).toEqual([REQUIRE, CLIENT_REQUIRE]),
+      );
+    });
+
+    it("stays open, and warns, if it joins an open cluster", async () => {
+      const argsOf = new Map([[2, [EXPOSED]]]);
+      const cluster = await startCluster({ args: [...machine, await tlsOption()], argsOf });
+
+      const joined = await cluster.joinAsLearner(2);
+      await joined.ready();
+
+      expect(await modesOf(joined)).toEqual([OFF, CLIENT_ALLOW]);
+      await eventually(async () => expect(joined.logLines.join()).toContain("without a login"));
+    });
+  });
+});
+
+it("a key-value store keeps its mode in spite of --auth-mode, and says so", async () => {
+  const first = await startNode();
+  await first.lead();
+  await first.stop();
+
+  const node = await startNode({ folder: first.folder, args: [EXPOSED, "--auth-mode=Require"] });
+  await node.ready();
+
+  expect(await modesOf(node)).toEqual([OFF, CLIENT_ALLOW]);
+  expect(node.logLines.join()).toContain("this one has the mode Off");
 });

@@ -13,6 +13,7 @@ const FIELDS: Readonly<Record<string, string>> = {
   "state-machine": "image",
   "state-machine-option": "image",
   "auth-mode": "auth.mode",
+  "client-tls": "tls.client.mode",
   "peer-tls": "tls.peers.enabled",
   "tick-ms": "raft.tickMs",
   "election-ticks": "raft.electionTicks",

@@ -84,6 +84,7 @@ async function createNode({ machine = "kv", limitMib = 512, registry = new Regis
       historyBounds: () => UNBOUNDED_HISTORY,
       isAbandoned: () => false,
       abandoned: () => undefined,
+      clientRules: () => ({ authMode: "", requiresTls: false }),
       admitted: async () => undefined,
       authorization: () => "Bearer test",
       security: () => ({ kind: "plaintext" }),

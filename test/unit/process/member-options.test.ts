@@ -31,7 +31,7 @@ it("a name that only begins like a loopback address needs a token, too", () => {
   );
 });
 
-it("clients, who need no token, may come from other machines", () => {
+it("the client port may be open to other machines without a token file", () => {
   const nodeOptions = { "listen-client": "0.0.0.0:2379" };
 
   expect(checkMemberOptions({ ...OPTIONS, nodeOptions }).hasToken).toBe(false);

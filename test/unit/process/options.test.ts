@@ -71,9 +71,10 @@ const WRONG: Readonly<Record<string, readonly [string, string][]>> = {
   "reads-pending-max": [["many", "an integer"]],
   "inbox-messages-max": [["1", "from 16"]],
   "connections-max": [["0", "from 1"]],
-  "auth-mode": [
-    ["require", "Off, Allow or Require"],
-    ["Require", "is for a custom state machine"],
+  "auth-mode": [["require", "Off, Allow or Require"]],
+  "client-tls": [
+    ["Prefer", "Allow"],
+    ["Require", "needs a certificate"],
   ],
   "moved-volume": [["stay", "start"]],
   "connection-streams-max": [["0", "from 1"]],

@@ -233,7 +233,7 @@ export function requirePods(asked: Asked): Asked {
   return asked;
 }
 
-async function readTokenFile(path: string): Promise<string> {
+export async function readTokenFile(path: string): Promise<string> {
   try {
     return (await readFile(path, "utf8")).trim();
   } catch (error) {

@@ -95,6 +95,22 @@ export const TENANT_COMMANDS: readonly CommandRow[] = forTask("Manage tenants an
     run: async (context) => (await import("../tenant/tenant-delete.ts")).tenantDelete(context),
   },
   {
+    name: "user add",
+    usage: "USER",
+    arguments: { min: 1, kinds: ["text"] },
+    options: ["admin-token-file", ...CLIENT],
+    explains: { "admin-token-file": "the file with the admin token for --endpoint" },
+    summary: "add a user, such as the first one without the operator",
+    details:
+      "The password is read from standard input. The user named root gets the role root, and can then manage users and roles with etcdctl. With the operator, declare a RaftUser instead.",
+    examples: {
+      "Add root to a new cluster":
+        "raftctl user add root --endpoint 10.0.0.1:2379 --admin-token-file token <password.txt",
+    },
+    synonyms: "create new",
+    run: async (context) => (await import("../tenant/user-add.ts")).userAdd(context),
+  },
+  {
     name: "user remove",
     usage: "USER",
     arguments: { min: 1, kinds: ["text"] },
