@@ -1181,11 +1181,11 @@ spec:
                       type: object
                       properties:
                         mode:
-                          description: Allow accepts TLS and plaintext, and is the default. Require refuses plaintext, and "Off" (in quotes) refuses TLS.
+                          description: Require refuses plaintext, Allow accepts TLS and plaintext, and "Off" (in quotes) refuses TLS. If unset, an existing cluster keeps its mode. A new cluster gets Require, unless it is local or `spec.auth.mode` admits anonymous clients.
                           type: string
                           enum: ["Off", Allow, Require]
                         certificates:
-                          description: Whether clients that use TLS must present a certificate. With None, the default, no connection is refused because of its certificate. Optional refuses invalid certificates, and Require also refuses clients without one. Users can log in with a valid certificate in all three modes.
+                          description: Whether clients that use TLS must present a certificate. With None, no connection is refused because of its certificate. Optional refuses invalid certificates, and Require also refuses clients without one. Users can log in with a valid certificate in all three modes. If unset, a cluster that requires TLS keeps its setting, and any other or new cluster has None.
                           type: string
                           enum: [None, Optional, Require]
                         otherSiteSecretName:
@@ -1409,11 +1409,11 @@ spec:
                       x-kubernetes-list-type: atomic
                       items: *policyPeer
                 auth:
-                  description: Authentication of clients, and the certificates of users. A custom state machine supports only `mode` and `certificates`. If unset, clients of the key-value store can turn authentication on with `AuthEnable`, as in etcd.
+                  description: Authentication of clients, and the certificates of users. A custom state machine supports only `mode` and `certificates`. If a new cluster has no such field, the operator creates the RaftUser `NAME-app` for its applications, except in a local cluster.
                   type: object
                   properties:
                     mode:
-                      description: Whether clients must authenticate. "Off" turns authentication off; quote it, or YAML reads it as false. Allow checks the permissions of authenticated users and lets anonymous clients do everything that does not reach the data of tenants. Require refuses anonymous clients. A change restarts nothing. While this field is set, `AuthEnable` and `AuthDisable` are refused.
+                      description: Whether clients must authenticate. "Off" turns authentication off; quote it, or YAML reads it as false. Allow checks the permissions of authenticated users and lets anonymous clients do everything that does not reach the data of tenants. Require refuses anonymous clients. A change restarts nothing. While this field is set, `AuthEnable` and `AuthDisable` are refused. If unset, an existing cluster keeps its mode, and a new cluster gets Require unless it is local.
                       type: string
                       enum: ["Off", Allow, Require]
                     certificates:
@@ -1574,7 +1574,7 @@ spec:
                           description: TLS between members. One of Off, Prefer and Require.
                           type: string
                 auth:
-                  description: The state of authentication. It is present if spec.auth is set.
+                  description: The state of authentication. It is present once a member has reported its mode.
                   type: object
                   required: [mode]
                   properties:

@@ -181,6 +181,10 @@ export const CLUSTER_CONDITIONS: {
         MovingMember: "wait",
         ClaimDeleted,
         MembersTooOld,
+        AppSecretMissing: [
+          "The new cluster's [user for applications](../operating/security.md#who-may-connect) has no Secret yet.",
+          "Wait a few seconds. If the cluster is `Stalled`, look up the reason there.",
+        ],
         ScaleBlocked: [
           "A change of the members cannot continue.",
           "Look up the reason of [`ScaleBlocked`](#scaleblocked).",
@@ -224,6 +228,14 @@ export const CLUSTER_CONDITIONS: {
         QuorumLost: [
           "The cluster has no quorum, and is unlikely to regain it by itself. Either too many voters cannot be scheduled, cannot start or are on Kubernetes nodes that are not ready, or the outage has lasted for ten minutes.",
           "Remove the obstacles that the message names, and delete no volume. If the volumes are destroyed, [recover from a surviving member](../operating/something-is-lost.md#recover-from-a-lost-quorum).",
+        ],
+        AppSecretMissing: [
+          "The new cluster's RaftUser `NAME-app` cannot get its Secret, for example because another Secret has that name.",
+          "Change the RaftUser as the message says, or delete it if you do not need it.",
+        ],
+        LoginImpossible: [
+          "A new cluster with a custom state machine would require a login, but refuses TLS, without which its clients cannot log in.",
+          'Remove `spec.tls.client.mode`, or admit every client with `spec.auth.mode: "Off"`.',
         ],
         PodRefused: [
           "Kubernetes refuses to create a member's pod, usually because of a ResourceQuota, a LimitRange or an admission policy.",
@@ -483,7 +495,7 @@ export const CLUSTER_CONDITIONS: {
   },
   Authenticated: {
     whenTrue: "Every client must authenticate as a user.",
-    notes: "A cluster has this condition only if `spec.auth` is set.",
+    notes: "Every cluster has this condition, so it shows which clusters admit anonymous clients.",
     reasons: {
       True: { UsersRequired: "nothing" },
       False: {

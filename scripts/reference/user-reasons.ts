@@ -46,7 +46,7 @@ export const USER_REASONS: ReasonTexts<UserVerdict["reason"]> = {
     "Set `spec.auth.mode: Require` in the cluster.",
   ],
   NoCertificates: [
-    "The user needs a client certificate, but the cluster lacks `spec.auth` or TLS for clients.",
+    "The user needs a client certificate, but the cluster has neither authentication nor `spec.auth`, or has no TLS for clients.",
     "Set `spec.auth` and `spec.tls` in the cluster.",
   ],
   NoPassword: [
@@ -62,8 +62,8 @@ export const USER_REASONS: ReasonTexts<UserVerdict["reason"]> = {
     "Choose another name in `spec.secret.name`. Do not delete the Secret, because it may hold a cluster's CA or admin token.",
   ],
   NotSupported: [
-    "The cluster has [members that are too old](#memberstooold) for `RaftUser`, or runs a custom state machine without users.",
-    "Set `spec.image` of the cluster to the operator's image, unless you need the custom state machine.",
+    "The cluster has [members that are too old](#memberstooold) for `RaftUser`, or it runs a custom state machine, whose users have only a name and a certificate.",
+    "Upgrade the members, or change the RaftUser as the message says.",
   ],
   Refused: [
     "The Kubernetes API server or the cluster's leader has refused a request of the operator.",

@@ -669,9 +669,9 @@ export interface SpecFields {
   readonly tls?: {
     /** Connections of clients to port 2379. Changes restart nothing. */
     readonly client?: {
-      /** Allow accepts TLS and plaintext, and is the default. Require refuses plaintext, and "Off" (in quotes) refuses TLS. */
+      /** Require refuses plaintext, Allow accepts TLS and plaintext, and "Off" (in quotes) refuses TLS. If unset, an existing cluster keeps its mode. A new cluster gets Require, unless it is local or `spec.auth.mode` admits anonymous clients. */
       readonly mode?: "Off" | "Allow" | "Require";
-      /** Whether clients that use TLS must present a certificate. With None, the default, no connection is refused because of its certificate. Optional refuses invalid certificates, and Require also refuses clients without one. Users can log in with a valid certificate in all three modes. */
+      /** Whether clients that use TLS must present a certificate. With None, no connection is refused because of its certificate. Optional refuses invalid certificates, and Require also refuses clients without one. Users can log in with a valid certificate in all three modes. If unset, a cluster that requires TLS keeps its setting, and any other or new cluster has None. */
       readonly certificates?: "None" | "Optional" | "Require";
       /** A Secret with the public CAs of this cluster's primary or standby, so that a client needs only one Secret for both. The members accept client certificates from its users-ca.crt, and the Secrets of users get its ca.crt in addition to their own. The members refuse the certificates that its optional issued-names.json lists as revoked. */
       readonly otherSiteSecretName?: string;
@@ -854,9 +854,9 @@ export interface SpecFields {
       };
     }[];
   };
-  /** Authentication of clients, and the certificates of users. A custom state machine supports only `mode` and `certificates`. If unset, clients of the key-value store can turn authentication on with `AuthEnable`, as in etcd. */
+  /** Authentication of clients, and the certificates of users. A custom state machine supports only `mode` and `certificates`. If a new cluster has no such field, the operator creates the RaftUser `NAME-app` for its applications, except in a local cluster. */
   readonly auth?: {
-    /** Whether clients must authenticate. "Off" turns authentication off; quote it, or YAML reads it as false. Allow checks the permissions of authenticated users and lets anonymous clients do everything that does not reach the data of tenants. Require refuses anonymous clients. A change restarts nothing. While this field is set, `AuthEnable` and `AuthDisable` are refused. */
+    /** Whether clients must authenticate. "Off" turns authentication off; quote it, or YAML reads it as false. Allow checks the permissions of authenticated users and lets anonymous clients do everything that does not reach the data of tenants. Require refuses anonymous clients. A change restarts nothing. While this field is set, `AuthEnable` and `AuthDisable` are refused. If unset, an existing cluster keeps its mode, and a new cluster gets Require unless it is local. */
     readonly mode?: "Off" | "Allow" | "Require";
     /** Up to 32 names of users that get a certificate, each in the Secret `NAME-user-USER` with tls.crt, tls.key and ca.crt. The operator renews the certificates. If you remove a user from this list, its certificates are revoked, its connections are closed, and its Secret is emptied. */
     readonly certificates?: readonly string[];

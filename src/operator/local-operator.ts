@@ -170,6 +170,7 @@ export class LocalOperator {
     this.#rules = rules;
     const reconciler = new UserReconciler({
       host,
+      admin,
       clusters,
       users,
       rules,

@@ -390,7 +390,10 @@ export class OperatorProcess {
       this.#rulesLoop.look(cluster);
     };
     const rules = new RulesReconciler({ ...shared, clusters, onChanged });
-    return { rules, users: new UserReconciler({ ...shared, clusters, rules, onCreated }) };
+    return {
+      rules,
+      users: new UserReconciler({ ...shared, admin: this.#admin, clusters, rules, onCreated }),
+    };
   }
 
   #createReconciler(

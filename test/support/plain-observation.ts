@@ -10,7 +10,7 @@ export const PLAIN_HOST: Omit<HostObservation, "cluster" | "workload" | "pods" |
   scaleCommand: "scale it",
   authCommand: "patch it",
   orphaned: false,
-  encryptsByDefault: false,
+  securesByDefault: false,
   makesBackups: false,
   setsVolumesAside: false,
   isCurrent: null,

@@ -144,6 +144,10 @@ The release's own namespace may be created after this, by --create-namespace.
 - apiGroups: [raft.crabmq.io]
   resources: [raftusers, raftmirrors]
   verbs: [get, list, watch, patch]
+# The user that a new cluster gets for its applications goes with the cluster's volumes.
+- apiGroups: [raft.crabmq.io]
+  resources: [raftusers]
+  verbs: [create, delete]
 - apiGroups: [raft.crabmq.io]
   resources: [raftusers/status, raftmirrors/status]
   verbs: [update]

@@ -240,7 +240,7 @@ export function whyNotAnonymousCall(
   caller: Caller,
   auth: Pick<AuthTable, "isKeptFromTenants">,
 ): RpcError | null {
-  return rule === "root" && auth.isKeptFromTenants(caller)
+  return rule === "root" && caller.kind === "anonymous" && auth.isKeptFromTenants(caller)
     ? new RpcError(
         RPC_CODE.PERMISSION_DENIED,
         `${PERMISSION_DENIED.message}: this cluster holds data of tenants, so a client without a login can only use the other keys. Log in as root for this call`,

@@ -116,23 +116,22 @@ export async function checkWrite(
 }
 
 /**
- * Checks that an anonymous client's command or query, which `decode` returns, stays away from the
- * data of tenants. Members do not check this when they apply a command, so call it right before
- * proposing. It does nothing for other callers.
+ * Checks that a command or query, which `decode` returns, stays away from the data of tenants if
+ * its caller is kept from them. Members do not check this when they apply a command, so call it
+ * right before proposing. It does nothing for other callers.
  *
  * @throws RpcError
  */
-export function checkAnonymousAccess(
+export function checkTenantShield(
   decode: () => KvCommand | KvQuery,
   { caller }: CalledBy,
   { auth }: { readonly auth: AuthTable },
 ): void {
-  if (auth.isKeptFromTenants(caller ?? ANONYMOUS)) {
+  const by = caller ?? ANONYMOUS;
+  if (auth.isKeptFromTenants(by)) {
     const asked = decode();
     throwIf(
-      asked.type === "range"
-        ? auth.whyNotRead(asked.request, ANONYMOUS)
-        : auth.whyNotCommand(asked, ANONYMOUS),
+      asked.type === "range" ? auth.whyNotRead(asked.request, by) : auth.whyNotCommand(asked, by),
     );
   }
 }

@@ -14,7 +14,7 @@ import {
 } from "../../state-machine/kv/auth/auth-texts.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
 import { type Callers, whyNotCall } from "../auth/callers.ts";
-import { checkAnonymousAccess, checkCaller, checkRoot } from "../auth/key-rights.ts";
+import { checkTenantShield, checkCaller, checkRoot } from "../auth/key-rights.ts";
 import type { MethodRule } from "../auth/method-rules.ts";
 import { decodeHashedPassword, passwordIdOf, validHashes } from "../auth/password-hashes.ts";
 import { Passwords } from "../auth/passwords.ts";
@@ -271,7 +271,7 @@ class AuthService {
     }
     const { node, machine } = runningKv(this.#dependencies.access);
     // A tenant may have been created while the call waited, for example for its password's hash.
-    checkAnonymousAccess(() => ({ type: "auth", change }), context, machine);
+    checkTenantShield(() => ({ type: "auth", change }), context, machine);
     const { header } = await proposeCommand({ type: "auth", change }, context, {
       node,
       headers: this.#headers,

@@ -24,7 +24,7 @@ import type { StateMachine } from "../../state-machine/types.ts";
 import { nameOfCaller } from "../../model/caller.ts";
 import { type Clock, yieldToIo } from "../../utils/clock.ts";
 import { openLater } from "../../utils/relay.ts";
-import { checkAnonymousAccess, checkCaller } from "../auth/key-rights.ts";
+import { checkTenantShield, checkCaller } from "../auth/key-rights.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
 import { reserveUntilRead, reserveResponse } from "../limits/response-memory.ts";
 import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
@@ -149,9 +149,7 @@ async function propose(
   let decoded: KvCommand | null = null;
   if (kv !== null && leases !== null) {
     decoded = checkRawCommand(request.data, { machine: kv, leases });
-    if (kv.auth.state.mode === "Allow") {
-      checkAnonymousAccess(() => decodeKvCommand(request.data), { caller }, kv);
-    }
+    checkTenantShield(() => decodeKvCommand(request.data), { caller }, kv);
   }
   const command =
     caller === null || kv === null ? request.data : encodeCalled(caller, request.data);
@@ -352,7 +350,7 @@ async function query(
     if (kv !== null) {
       checkOpen(context, kv.auth.state, "unary");
       checkCaller("unconfined", context, kv);
-      checkAnonymousAccess(() => decodeKvQuery(request.data), context, kv);
+      checkTenantShield(() => decodeKvQuery(request.data), context, kv);
     }
     context.trace?.enter("reading");
     if (application?.rows?.answerSome !== undefined) {

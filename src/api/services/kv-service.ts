@@ -26,7 +26,7 @@ import { isReadOnlyTxn, rangesOf } from "../../state-machine/kv/commands/txn-con
 import { assert } from "../../utils/assert.ts";
 import type { Clock } from "../../utils/clock.ts";
 import {
-  checkAnonymousAccess,
+  checkTenantShield,
   checkReadCommand,
   checkWrite,
   knownCaller,
@@ -517,7 +517,7 @@ class KvService {
     const { machine } = runningKv(this.#dependencies.access);
     const propose = async (command: KvCommand): Promise<ProposedCommand> => {
       // A tenant may have been created while the call waited for memory or counted keys.
-      checkAnonymousAccess(() => requested, context, machine);
+      checkTenantShield(() => requested, context, machine);
       return await this.#propose(command, context);
     };
     return { machine, propose, call: context };

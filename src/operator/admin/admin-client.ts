@@ -216,6 +216,8 @@ export interface BootstrapCall {
   readonly nodeId: number;
   readonly storeId: string;
   readonly peerAddress: string;
+  /** The least strict mode with which the cluster begins. Without it, the node's options decide. */
+  readonly authMode?: AuthMode;
 }
 
 /** The request that gives a new, empty node its node id in an existing cluster. */
@@ -464,7 +466,8 @@ export class AdminClient implements AdminApi {
     request: BootstrapCall,
     options: AdminCallOptions,
   ): Promise<void> {
-    await call(target, ADMIN.Bootstrap, request, options);
+    const authMode = encodeAuthMode(request.authMode ?? null);
+    await call(target, ADMIN.Bootstrap, { ...request, authMode }, options);
   }
 
   async join(target: AdminTarget, request: JoinCall, options: AdminCallOptions): Promise<void> {

@@ -9,7 +9,7 @@ import {
 import { certificatesIn, withoutThose } from "./inspect.ts";
 import { whyNotIssuedNames } from "./issued-names.ts";
 import { orProblem, type Problem } from "./problem.ts";
-import { keepUsersCa } from "./user-certificates.ts";
+import { keepUsersCa, needsUsersCa } from "./user-certificates.ts";
 
 export const OTHER_USERS_KEY = "users-ca.crt";
 const TEXT_LENGTH_MAX = 256 * 1024;
@@ -83,7 +83,7 @@ async function withUsersCa(
   const before = facts.stored?.clientAuthorities ?? null;
   const inUse = withoutThose(certificatesIn(before ?? ""), certificatesIn(named.join("\n")));
   const own =
-    cluster.spec.auth === undefined && before === null
+    !needsUsersCa(cluster) && before === null
       ? null
       : await keepUsersCa(cluster, { ...facts, inUse }, signal);
   const texts = [...named, ...(own === null ? [] : [own.trusted])];

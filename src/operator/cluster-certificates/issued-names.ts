@@ -18,7 +18,7 @@ import { BACKDATED_MS, LEAF_LIFE_MS } from "./lifetimes.ts";
 import { orProblem } from "./problem.ts";
 
 /** The most names in the record, so that a member has room for every revocation of two sites. */
-const NAMES_MAX = REVOKED_NAMES_MAX / 4;
+export const NAMES_MAX: number = REVOKED_NAMES_MAX / 4;
 const NO_FILES = { certificate: "", key: "", trusted: "" };
 
 interface IssuedNames {

@@ -13,6 +13,7 @@ import { keepIssuedNames, revokedElsewhere } from "./issued-names.ts";
 import { BACKDATED_MS } from "./lifetimes.ts";
 import type { MemberReport } from "./plan-certificates.ts";
 import { isCaRenewalDue, isRenewalDue } from "./validity.ts";
+import { hasUsers, isInitialized } from "../crd/access.ts";
 
 interface Dependencies {
   readonly store: CertificateStore;
@@ -20,8 +21,16 @@ interface Dependencies {
 }
 
 /**
- * Returns the CA that signs the certificates of users, or null if there is none. It is created once
- * the spec has `auth`, and renewed when due. It is only trusted for client certificates, never for
+ * A cluster that may turn out to be new gets its users' CA before its first pod, because a kubelet
+ * takes a minute or two to deliver it later.
+ */
+export function needsUsersCa(cluster: RaftCluster): boolean {
+  return hasUsers(cluster) || !isInitialized(cluster);
+}
+
+/**
+ * Returns the CA that signs the certificates of users, or null if there is none. It is created and
+ * renewed while the cluster needs it. It is only trusted for client certificates, never for
  * members or servers. `trusted` also contains the earlier CAs, whose certificates stay valid.
  * If the Secret is lost, those are found among the CAs that are `inUse` at the members.
  */
@@ -34,7 +43,7 @@ export async function keepUsersCa(
   const found = await readPair(cluster, secretName, store, signal);
   const [root] = found === null ? [] : readCertificates(found.certificate);
   const isDue = root === undefined || isCaRenewalDue(root, nowMs);
-  if (cluster.spec.auth === undefined || !isDue) {
+  if (!needsUsersCa(cluster) || !isDue) {
     return found;
   }
   const ca = await createUsersCa(cluster, nowMs);

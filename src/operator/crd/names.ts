@@ -212,6 +212,11 @@ export function userSecretName(clusterName: string, user: string): string {
   return `${clusterName}-user-${user}`;
 }
 
+/** Returns the name of the RaftUser and Secret that a new cluster gets for applications. */
+export function appUserName(clusterName: string): string {
+  return `${clusterName}-app`;
+}
+
 export function podName(clusterName: string, ordinal: number): string {
   return `${clusterName}-${ordinal}`;
 }

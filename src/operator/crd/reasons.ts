@@ -85,6 +85,7 @@ export interface ClusterReasons {
       | SpecChangeReason
       | SlowStepReason
       | "AdminUnreachable"
+      | "AppSecretMissing"
       | "BootstrapPending"
       | "IdentityMismatch"
       | "VolumeLost"
@@ -130,6 +131,8 @@ export interface ClusterReasons {
     True:
       | Exclude<DegradedReason, "AuthNotEnforced" | "MembersUnhealthy">
       | LastingBlockReason
+      | "AppSecretMissing"
+      | "LoginImpossible"
       | "PodRefused"
       | "QuorumLost"
       | "RestartWouldStrandPod"

@@ -1,10 +1,18 @@
-import type { RaftCluster, RaftClusterStatus } from "./api-types.ts";
+import type { TlsPolicy } from "../../tls/policy.ts";
+import type { AuthMode, RaftCluster, RaftClusterStatus } from "./api-types.ts";
+
+/** Who may connect. The volumes know that too, so this is only needed once they are lost. */
+export interface RetainedAccess {
+  readonly authMode?: AuthMode;
+  readonly tls?: Pick<TlsPolicy, "client" | "clientCertificates">;
+}
 
 /** What is kept of a cluster's status, so that a later RaftCluster on its volumes can continue. */
 export interface RetainedStatus
   extends Pick<RaftClusterStatus, "compaction" | "metricsKey" | "abandoned"> {
   /** Every id that the cluster has had. A recovery or a restore gives it a new one. */
   readonly clusterIDs: readonly string[];
+  readonly access?: RetainedAccess;
 }
 
 /**
@@ -54,8 +62,17 @@ export function retainedOf(
 ): RetainedStatus {
   const { compaction = before?.compaction, abandoned = before?.abandoned } = status ?? {};
   const metricsKey = status?.metricsKey ?? before?.metricsKey;
+  const policy = status?.tls?.policy;
+  const access = {
+    ...before?.access,
+    ...(status?.auth && { authMode: status.auth.mode }),
+    ...(policy && {
+      tls: { client: policy.client, clientCertificates: policy.clientCertificates },
+    }),
+  };
   return {
     clusterIDs: distinct([...(before?.clusterIDs ?? []), ...clusterIdsIn(status)]),
+    ...(Object.keys(access).length === 0 ? {} : { access }),
     ...(compaction === undefined ? {} : { compaction }),
     ...(metricsKey === undefined ? {} : { metricsKey }),
     ...(abandoned === undefined ? {} : { abandoned }),
@@ -66,9 +83,18 @@ export function retainedOf(
 export function retainedFor(
   retained: RetainedStatus | undefined,
   clusterId: string,
-): Omit<RetainedStatus, "clusterIDs"> {
-  const { clusterIDs = [], ...fields } = retained ?? {};
+): Omit<RetainedStatus, "clusterIDs" | "access"> {
+  const { clusterIDs = [], access: _noField, ...fields } = retained ?? {};
   return clusterIDs.includes(clusterId) ? fields : {};
+}
+
+export function retainedAccessFor(
+  retained: RetainedStatus | undefined,
+  clusterId: string | undefined,
+): RetainedAccess {
+  return retained?.clusterIDs.some((id) => id === clusterId) === true
+    ? (retained.access ?? {})
+    : {};
 }
 
 /** Keeps the last occurrence of each id. */

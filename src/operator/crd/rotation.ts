@@ -6,6 +6,7 @@ import {
   type RotationPhase,
   type RotationStatus,
 } from "./api-types.ts";
+import { hasUsers } from "./access.ts";
 
 /**
  * The annotation with which `raftctl rotate` asks for a rotation. The operator removes it when the
@@ -131,9 +132,9 @@ export function whyNotRotatable(
     return `the cluster has no ${credential}, because it does not use TLS`;
   }
   if (credential === "users-ca") {
-    return spec.auth === undefined
-      ? "the cluster has no users-ca, because spec.auth is not set"
-      : null;
+    return hasUsers({ spec, status })
+      ? null
+      : "the cluster uses no users-ca, because authentication is off and spec.auth is not set";
   }
   const field = (["secretName", "issuerRef"] as const).find(
     (name) => spec.tls?.[name] !== undefined,

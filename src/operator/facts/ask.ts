@@ -39,7 +39,8 @@ export interface ClusterObservation
     | "zones"
     | "unplacedPods"
     | "authCommand"
-    | "encryptsByDefault"
+    | "securesByDefault"
+    | "awaitedUser"
     | "makesBackups"
     | "setsVolumesAside"
   > {

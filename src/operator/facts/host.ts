@@ -76,6 +76,12 @@ export interface PodTermination {
 }
 
 /** A pod (Kubernetes) or a child process (local). */
+export interface AwaitedUser {
+  readonly name: string;
+  /** Why the user gets no Secret until its owner acts, or null if it is only a matter of time. */
+  readonly problem: string | null;
+}
+
 export interface PodObservation {
   readonly ordinal: number;
   readonly name: string;
@@ -250,8 +256,10 @@ export interface HostObservation {
   readonly unplacedPods?: readonly UnplacedPod[];
   /** The Kubernetes nodes of unready pods that are known not to be ready themselves. */
   readonly silentMachines?: ReadonlySet<string>;
-  /** Whether new clusters get TLS certificates even if their spec does not ask for them. */
-  readonly encryptsByDefault: boolean;
+  /** Whether new clusters get certificates, and require a login and TLS unless they opt out. */
+  readonly securesByDefault: boolean;
+  /** The cluster's user for applications, while it has never had a Secret. */
+  readonly awaitedUser?: AwaitedUser | null;
   /**
    * Whether this platform (Kubernetes or the local machine) supports the scheduled backups of
    * `spec.backup`.
@@ -475,5 +483,7 @@ export interface Host {
   sharedFiles(cluster: RaftCluster, signal: AbortSignal): Promise<SharedFiles>;
   /** The complete backup of this cluster with the highest revision; null if none is known. */
   latestBackup(cluster: RaftCluster, signal: AbortSignal): Promise<CompleteBackup | null>;
+  /** Creates the user for applications, unless it exists. A host that secures by default has it. */
+  createAppUser?(cluster: RaftCluster, signal: AbortSignal): Promise<void>;
   readonly certificates: CertificateStore;
 }

@@ -2,6 +2,7 @@ import { parseHostPort } from "../../utils/host-port.ts";
 import type { MemberCertificates } from "../cluster-certificates/certificate-keeper.ts";
 import type { MemberReport } from "../cluster-certificates/plan-certificates.ts";
 import type { ClusterObservation } from "./ask.ts";
+import { mergeRevoked, type RevokedName } from "../../tls/revoked-names.ts";
 
 /**
  * Collects which certificates the cluster's pods have loaded. This decides when the next
@@ -41,4 +42,12 @@ function reportsOf({ pods }: ClusterObservation): readonly MemberReport[] {
             },
           ];
     });
+}
+
+export function reportedRevocations({ pods }: ClusterObservation): readonly RevokedName[] {
+  return mergeRevoked(
+    pods.flatMap(({ report }) =>
+      report.kind === "answered" ? (report.status.tls?.revokedNames ?? []) : [],
+    ),
+  );
 }

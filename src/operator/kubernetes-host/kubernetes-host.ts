@@ -72,6 +72,8 @@ import { RetainedSecrets } from "./retained-secrets.ts";
 import { SharedSecret, tokenRef } from "./shared-secret.ts";
 import { StatefulSetWriter } from "./stateful-set-writer.ts";
 import type { Claim, DisruptionBudget, Pod, StatefulSet } from "../kube-runtime/kube-types.ts";
+import { AppUser } from "./app-user.ts";
+import { retainsVolumes } from "../crd/retention.ts";
 
 /** The finalizer that Kubernetes adds to an object that is deleted with `--cascade=orphan`. */
 const ORPHAN_FINALIZER = "orphan";
@@ -133,6 +135,7 @@ export class KubernetesHost implements Host {
   readonly #kubernetesNodes: KubernetesNodes;
   readonly #sharedSecret: SharedSecret;
   readonly #retainedSecrets: RetainedSecrets;
+  readonly #appUser: AppUser;
 
   constructor(options: KubernetesHostOptions, dependencies: KubernetesHostDependencies) {
     this.#options = options;
@@ -146,6 +149,7 @@ export class KubernetesHost implements Host {
     this.certificates = new CertificateSecrets({ client: this.#client, objects: this.#objects });
     this.#statefulSets = new StatefulSetWriter({ client: this.#client, objects: this.#objects });
     this.#sharedSecret = new SharedSecret({ client: this.#client });
+    this.#appUser = new AppUser({ client: this.#client });
     this.#retainedSecrets = new RetainedSecrets({
       client: this.#client,
       objects: this.#objects,
@@ -224,7 +228,8 @@ export class KubernetesHost implements Host {
       silentMachines: new Set(
         [...nodeStates.keys()].filter((name) => nodeStates.get(name) === "silent"),
       ),
-      encryptsByDefault: true,
+      securesByDefault: true,
+      awaitedUser: await this.#appUser.awaited(cluster, signal),
       makesBackups: true,
       setsVolumesAside: false,
       scaleCommand: `kubectl scale raft ${key.name} --namespace ${key.namespace} --replicas=N`,
@@ -413,6 +418,9 @@ export class KubernetesHost implements Host {
     }
     if (!(await this.#isOrphaned(cluster, signal))) {
       await this.#retainedSecrets.beforeDeletion(cluster, signal);
+      if (!retainsVolumes(cluster)) {
+        await this.#appUser.delete(cluster, signal);
+      }
     }
     try {
       await this.#writeFinalizers(
@@ -425,6 +433,10 @@ export class KubernetesHost implements Host {
         throw error;
       }
     }
+  }
+
+  createAppUser(cluster: RaftCluster, signal: AbortSignal): Promise<void> {
+    return this.#appUser.create(cluster, signal);
   }
 
   setAbandoned(...request: Parameters<Host["setAbandoned"]>): Promise<void> {

@@ -71,8 +71,8 @@ export class RetainedSecrets {
   }
 
   /**
-   * Records a new cluster id before the status does, so that the Secrets know every id that the
-   * volumes can have.
+   * Records a new cluster id or mode before the status does, so that the Secrets know every id that
+   * the volumes can have, and never an outdated mode.
    *
    * @throws HostError as `keep` does.
    */
@@ -81,7 +81,10 @@ export class RetainedSecrets {
     status: RaftClusterStatus,
     signal: AbortSignal,
   ): Promise<void> {
-    if (!isDeepStrictEqual(clusterIdsIn(cluster.status), clusterIdsIn(status))) {
+    const [before, after] = [retainedOf(cluster.status), retainedOf(status)];
+    const hasNewMode =
+      after.clusterIDs.length > 0 && !isDeepStrictEqual(before.access, after.access);
+    if (hasNewMode || !isDeepStrictEqual(before.clusterIDs, after.clusterIDs)) {
       await this.#record(cluster, status, signal);
     }
   }

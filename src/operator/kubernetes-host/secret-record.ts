@@ -1,8 +1,9 @@
 import { isMetricsKey } from "../../model/metrics-key.ts";
 import { integerAt, listAt, parseJson, textAt, valueAt } from "../../utils/json.ts";
-import type { AbandonedStatus } from "../crd/api-types.ts";
+import { CLIENT_CERTIFICATES, CLIENT_MODES } from "../../tls/policy.ts";
+import { type AbandonedStatus, AUTH_MODES } from "../crd/api-types.ts";
 import { CLUSTER_ID_ANNOTATION, RETAINED_ANNOTATION } from "../crd/names.ts";
-import type { RetainedStatus } from "../crd/retention.ts";
+import type { RetainedAccess, RetainedStatus } from "../crd/retention.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 
 /** Says on a Secret with a CA or the admin token which cluster it was made for. */
@@ -37,6 +38,7 @@ export function recordOn({ metadata: { annotations } }: KubeObject): SecretRecor
   const maxRevisions = integerAt(value, "compaction", "maxRevisions");
   const metricsKey = textAt(value, "metricsKey") ?? "";
   const abandoned = valueAt(value, "abandoned");
+  const access = valueAt(value, "access");
   return {
     resourceUid: textAt(value, "uid") ?? "",
     retained: {
@@ -45,8 +47,21 @@ export function recordOn({ metadata: { annotations } }: KubeObject): SecretRecor
         ? {}
         : { compaction: { maxAgeSeconds, maxRevisions } }),
       ...(isMetricsKey(metricsKey) ? { metricsKey } : {}),
+      ...(access === undefined ? {} : { access: toAccess(access) }),
       ...(abandoned === undefined ? {} : { abandoned: toAbandoned(abandoned) }),
     },
+  };
+}
+
+function toAccess(value: unknown): RetainedAccess {
+  const authMode = AUTH_MODES.find((mode) => mode === valueAt(value, "authMode"));
+  const client = CLIENT_MODES.find((mode) => mode === valueAt(value, "tls", "client"));
+  const clientCertificates = CLIENT_CERTIFICATES.find(
+    (mode) => mode === valueAt(value, "tls", "clientCertificates"),
+  );
+  return {
+    ...(authMode && { authMode }),
+    ...(client && clientCertificates && { tls: { client, clientCertificates } }),
   };
 }
 

@@ -3,6 +3,7 @@ import { MetricSet } from "../../utils/metric-set.ts";
 import { textAt } from "../../utils/json.ts";
 import { conditionOf, type KubeObject } from "../kube-runtime/kube-object.ts";
 import type { StoredUser } from "../kube-runtime/kube-types.ts";
+import { CLUSTER_LABEL } from "../crd/names.ts";
 
 /**
  * Returns the fields of a RaftUser that the metrics, rotations and the RaftCluster's
@@ -49,9 +50,12 @@ export function registerUserMetrics(dependencies: {
             keptOfUser(user, "clusterName") ?? "",
             keptOfUser(user, "reason"),
           ];
+          // The operator's own user stays with the volumes of a deleted cluster, which is no fault.
+          const isRetained =
+            reason === "ClusterNotFound" && user.metadata.labels?.[CLUSTER_LABEL] !== undefined;
           return [
             { namespace, raftuser, raftcluster },
-            reason === "ClusterClosed" || reason === "Suspended"
+            reason === "ClusterClosed" || reason === "Suspended" || isRetained
               ? null
               : Number(reason === "Ready"),
           ];

@@ -26,7 +26,7 @@ export const WATCHED_USERS: WatchedKind = optionalWatch(RAFT_USERS, {
   keeps: keeping(RAFT_USERS, shownUser),
 });
 
-/** The watch for the owner's rules. A cluster without `spec.auth` costs no request. */
+/** The watch for the owner's rules. A cluster without users costs no request. */
 export const WATCHED_FOR_RULES: WatchedKind = optionalWatch(RAFT_CLUSTERS, {
   primary: true,
   versionOf: (cluster) =>
@@ -39,11 +39,12 @@ function statusOf(cluster: KubeObject, type: string): string | undefined {
   return isOfKind(cluster, RAFT_CLUSTERS) ? conditionOf(cluster, type)?.status : undefined;
 }
 
-/** The conditions show a cluster whose `spec.auth` was removed, so that its rules have to end. */
+/** The status shows a cluster whose `spec.auth` was removed, so that its rules have to end. */
 function mayHaveRules(cluster: KubeObject): boolean {
   return (
     valueAt(cluster, "spec", "auth") !== undefined ||
-    ["Authenticated", "TenantRulesApplied"].some((type) => statusOf(cluster, type) !== undefined)
+    (valueAt(cluster, "status", "auth", "mode") ?? "Off") !== "Off" ||
+    statusOf(cluster, "TenantRulesApplied") !== undefined
   );
 }
 

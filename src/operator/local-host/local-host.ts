@@ -209,7 +209,7 @@ export class LocalHost implements Host {
       // `kubectl delete --cascade=orphan`.
       orphaned: false,
       isCurrent: null,
-      encryptsByDefault: false,
+      securesByDefault: false,
       makesBackups: false,
       setsVolumesAside: true,
       workload: this.#observeWorkload(state, resource),

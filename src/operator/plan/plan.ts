@@ -40,11 +40,12 @@ import { rfc3339 } from "../crd/rfc3339.ts";
 import { computeStatus, differsMaterially } from "../verdicts/status.ts";
 import { planResize } from "./volume-growth.ts";
 import { repositoryOf } from "../crd/node-images.ts";
-import { firstRecord } from "../verdicts/tls-record.ts";
+import { firstRecord, lacksFirstPolicy } from "../verdicts/tls-record.ts";
 import type { Transients } from "../verdicts/transients.ts";
 import { statusEvents } from "../verdicts/transition-events.ts";
 import type { EventReason } from "../crd/reasons.ts";
 import { findOldMembers } from "../facts/old-members.ts";
+import { firstAuthMode, lacksFirstMode, whyLoginImpossible } from "../verdicts/founding.ts";
 
 export interface PlanContext {
   readonly defaults: {
@@ -451,6 +452,9 @@ function decideIdentity(facts: Facts): Step {
     case "adoptable":
       return identity.leader === null ? wait(facts, "NoLeader") : adopt(facts, identity.clusterId);
     case "bootstrapDue":
+      if (lacksFirstPolicy(facts.observation)) {
+        return wait(facts, "NodeStarting");
+      }
       return {
         kind: "bootstrap",
         ordinal: identity.pod.ordinal,
@@ -461,10 +465,11 @@ function decideIdentity(facts: Facts): Step {
           nodeId: identity.nodeId,
           storeId: identity.storeId,
           peerAddress: identity.pod.peerAddress,
+          authMode: firstAuthMode(facts.observation),
         },
       };
     case "established":
-      return decideMembers(facts);
+      return lacksFirstMode(facts.observation) ? wait(facts, "NotReady") : decideMembers(facts);
     default:
       return assertNever(identity);
   }
@@ -482,7 +487,7 @@ function decideEmpty(facts: Facts, first: Parameters<typeof reserveBootstrap>[1]
   if (copied !== null) {
     return adopt(facts, copied.clusterID);
   }
-  if (findOldMembers(facts.observation) !== null) {
+  if ((findOldMembers(facts.observation) ?? whyLoginImpossible(facts.observation)) !== null) {
     return wait(facts, "Undecided");
   }
   // Bootstrapping waits while the API server refuses the StatefulSet and a person has to fix the

@@ -15,6 +15,7 @@ import {
   type RestoreRecord,
   waitWith,
 } from "./restore-decision.ts";
+import { hasUsers } from "../crd/access.ts";
 
 /**
  * How long clients are kept out for users whose credentials are not in force yet. Those users are
@@ -174,8 +175,7 @@ function open(facts: RestoreFacts): RestoreDecision | null {
     return waitWith(facts, "putting the suspensions of spec.auth.tenants in force");
   }
   const awaited = seen.users?.filter(({ isHandled }) => !isHandled).map(({ name }) => name);
-  const hasUsers = observation.cluster.spec.auth !== undefined;
-  const isDone = awaited === undefined ? !hasUsers : awaited.length === 0;
+  const isDone = awaited === undefined ? !hasUsers(observation.cluster) : awaited.length === 0;
   const who = awaited === undefined ? "the RaftUsers" : someNames(awaited, 10);
   if (!isDone && !hasLasted(facts, USERS_MAX_MS)) {
     return waitWith(facts, `putting the credentials of ${who} in force`);

@@ -14,7 +14,7 @@ import {
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { highestRevision } from "../facts/passed-revision.ts";
 import { presentAccess } from "../facts/restore-host.ts";
-import { assignedPods, DISCOVERED_ORDINALS_MAX, unadoptedClusterId } from "../members/identity.ts";
+import { DISCOVERED_ORDINALS_MAX, unadoptedClusterId } from "../members/identity.ts";
 import type { PlanFacts } from "../members/membership-view.ts";
 import { restoreOrdinal } from "../members/restore-places.ts";
 import { hasCustomMachine } from "../crd/custom-machine.ts";
@@ -32,6 +32,7 @@ import { accessChanges, carryStep, type NewPod, refreshAccess } from "./restore-
 import { abandonOld, continueSwitch, unconfirmedPods } from "./restore-switch.ts";
 import { workloadFirstOrdinal, workloadSize } from "./workload.ts";
 import { whyTooOld } from "../facts/old-members.ts";
+import { retainedAccess } from "../verdicts/founding.ts";
 
 /** No member is added or replaced during a restore, so a forgotten one must end by itself. */
 const UNCONFIRMED_MAX_MS = 3_600_000;
@@ -141,8 +142,10 @@ function fill(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | n
       if (refusal !== null) {
         return fail(facts, refusal);
       }
-      const reported = assignedPods(observation).find(({ node }) => node.auth)?.node.auth?.mode;
-      const mode = authRecord(observation)?.mode ?? reported ?? observation.cluster.spec.auth?.mode;
+      const mode =
+        authRecord(observation)?.mode ??
+        observation.cluster.spec.auth?.mode ??
+        retainedAccess(observation).authMode;
       const order = { restore, request, image, access: presentAccess(mode, seen.users) };
       // The restore raises the revision far above this one, which covers the writes until then.
       const above = highestRevision(observation);

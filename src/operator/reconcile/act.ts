@@ -9,6 +9,7 @@ import type { LeaderStep, NodeTarget } from "../members/intent.ts";
 import type { RestoreHost } from "../facts/restore-host.ts";
 import { actOnRestore, relayAccess } from "./restore-steps.ts";
 import type { Step } from "../plan/step.ts";
+import { getsAppUser } from "../crd/access.ts";
 
 export interface ActDependencies {
   readonly host: Host;
@@ -74,8 +75,14 @@ async function execute(
       return host.addFinalizer(cluster, signal);
     case "ensure":
       return ensure(step, host, request);
-    case "recordTls":
     case "reserveBootstrap":
+      // The user comes first, because nothing creates it once the status has recorded the cluster.
+      if (getsAppUser(request.observation)) {
+        await host.createAppUser?.(cluster, signal);
+      }
+      await writeStatus(step, host, request);
+      return;
+    case "recordTls":
     case "adopt":
     case "reserveAddition":
     case "reserveRemoval":

@@ -4,9 +4,8 @@ import { keepUserCertificates } from "../cluster-certificates/user-certificates.
 import { HostError } from "../crd/host-error.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { Host } from "../facts/host.ts";
-import { memberCertificates } from "../facts/member-certificates.ts";
+import { memberCertificates, reportedRevocations } from "../facts/member-certificates.ts";
 import { type KeptCertificates, RotationRound } from "../rotation/rotation-round.ts";
-import { reportedRevocations } from "../verdicts/revocations.ts";
 import type { Looks } from "./looks.ts";
 import type { ClusterReconcilerDependencies } from "./options.ts";
 

@@ -23,6 +23,7 @@ import {
 import { type FoundCluster, isStandby, sharesCertificates, type UserFacts } from "./user-facts.ts";
 import type { UserSecret } from "./user-host.ts";
 import { recordIn } from "./user-secret.ts";
+import { hasCustomMachine } from "../crd/custom-machine.ts";
 
 /** The longest password that is accepted, because bcrypt ignores further bytes. */
 export const PASSWORD_BYTES_MAX = 72;
@@ -152,7 +153,9 @@ export function passwordOf(
 export function certificateLifeMs(user: RaftUser, cluster: RaftCluster): number {
   const defaultDays = LEAF_LIFE_MS / DAY_MS;
   const wantedDays = user.spec.authentication.certificateDays ?? defaultDays;
-  return Math.min(wantedDays, cluster.spec.auth?.maxCertificateDays ?? defaultDays) * DAY_MS;
+  // The members of a custom state machine remember a revocation only for the default lifetime.
+  const maxDays = hasCustomMachine(cluster) ? undefined : cluster.spec.auth?.maxCertificateDays;
+  return Math.min(wantedDays, maxDays ?? defaultDays) * DAY_MS;
 }
 
 interface Signing {

@@ -1,7 +1,6 @@
 import { readCertificates } from "../../tls/pem.ts";
 import { someNames } from "../../utils/some-names.ts";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
-import { hasCustomMachine, onlyForKeys } from "../crd/custom-machine.ts";
 import { keyText } from "../crd/names.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { matchesLabels } from "../kube-runtime/selectors.ts";
@@ -15,6 +14,7 @@ import type { FoundCluster, LeaderAnswer, UserFacts } from "./user-facts.ts";
 import { trustedByClients } from "./user-secret.ts";
 import { withoutRotatedCas } from "../cluster-certificates/user-certificates.ts";
 import { whyTooOld } from "../facts/old-members.ts";
+import { hasUsers } from "../crd/access.ts";
 
 /**
  * The reason and message of a RaftUser's `Ready` status condition. All reasons but `Ready` make the
@@ -96,10 +96,6 @@ export function reach(facts: UserFacts): ReachResult {
       "ClusterPaused",
       `${name} is paused: its users are not changed until spec.paused is false`,
     );
-  }
-  if (hasCustomMachine(cluster.observation.cluster)) {
-    const why = onlyForKeys(cluster.observation.cluster, "RaftUsers and tenants");
-    return blocked("NotSupported", `${why}: use spec.auth.certificates of the cluster instead`);
   }
   if (leader.kind === "unsupported") {
     const message = `${name} has no users: ${whyTooOld(cluster.observation) ?? "it runs a custom state machine"}`;
@@ -256,9 +252,11 @@ export function whyNotIsolated({ user, cluster }: ReachedFacts): UserVerdict | n
 export function signerOf({ user, cluster }: ReachedFacts): SignerResult {
   const { observation, usersCa } = cluster;
   const name = clusterText(user);
-  if (observation.cluster.spec.auth === undefined || trustedByClients(observation) === null) {
+  if (!hasUsers(observation.cluster) || trustedByClients(observation) === null) {
     const message = `a certificate needs spec.auth in ${name}, and TLS for its clients (spec.tls)`;
-    return blocked("NoCertificates", message);
+    return observation.cluster.status?.operation?.type === "Bootstrap"
+      ? blocked("Waiting", `waiting until ${name} has been created`)
+      : blocked("NoCertificates", message);
   }
   return usersCa === null
     ? blocked("Waiting", `waiting until ${name} has a CA for user certificates`)

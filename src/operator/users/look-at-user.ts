@@ -16,6 +16,8 @@ import {
 import type { SharedClusters } from "./shared-clusters.ts";
 import { isStandby, type LeaderAnswer, type UserFacts } from "./user-facts.ts";
 import type { UserHost, UserObservation } from "./user-host.ts";
+import { storedName } from "./name-only.ts";
+import { runsCustomMachine } from "../members/machine-kind.ts";
 
 export const CALL_DEADLINE_MS = 10_000;
 
@@ -67,9 +69,12 @@ export type UsersLeader =
 
 /**
  * Finds the cluster's leader, which the operator asks about the users that it has created from
- * RaftUsers.
+ * RaftUsers. `needed` is the part of its status without which it cannot answer.
  */
-export function usersLeader(observation: ClusterObservation): UsersLeader {
+export function usersLeader(
+  observation: ClusterObservation,
+  needed: "auth" | "memberAuth" = "auth",
+): UsersLeader {
   const { cluster, adminToken, pods } = observation;
   const leader = leaderOf(
     assignedPods(observation).filter(({ node }) => node.clusterId === cluster.status?.clusterID),
@@ -77,7 +82,7 @@ export function usersLeader(observation: ClusterObservation): UsersLeader {
   if (leader === null || adminToken === null) {
     return { kind: "unavailable", why: "it has no leader" };
   }
-  if (leader.node.auth === undefined) {
+  if (leader.node[needed] === undefined) {
     return { kind: "unsupported" };
   }
   const security = pods.find(({ pod }) => pod.uid === leader.pod.uid)?.security ?? null;
@@ -96,11 +101,15 @@ async function askLeader(
   { clusters, users }: LookDependencies,
   signal: AbortSignal,
 ): Promise<LeaderAnswer> {
-  const leader = usersLeader(observation);
+  const isCustom = runsCustomMachine(observation);
+  const leader = usersLeader(observation, isCustom ? "memberAuth" : "auth");
   if (leader.kind !== "found") {
     return leader;
   }
   const { target } = leader;
+  if (isCustom) {
+    return { kind: "answered", target, stored: storedName(user, observation), retained: null };
+  }
   try {
     const options = { deadlineMs: CALL_DEADLINE_MS, signal };
     const mayBeCopied = mayHaveCopiedPassword(user, observation);

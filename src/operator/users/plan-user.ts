@@ -48,6 +48,7 @@ import { isStandby, sharesCertificates, type UserFacts } from "./user-facts.ts";
 import { buildUserSecret, type Login } from "./user-secret.ts";
 import { report, type UserStep } from "./user-step.ts";
 import { reportedBytes } from "./user-status.ts";
+import { isNameOnly, planRevocation, whyMoreThanName } from "./name-only.ts";
 
 export interface UserPlanContext {
   readonly nowMs: number;
@@ -102,6 +103,7 @@ function planOwnStep(facts: UserFacts, context: UserPlanContext): UserStep {
   const obstacle =
     whyUnreadable(facts) ??
     whyNotAllowed(facts) ??
+    whyMoreThanName(facts) ??
     whyNoPassword(facts) ??
     whyCopyWaits(facts, context.nowMs);
   const reached = reach(facts);
@@ -156,6 +158,9 @@ function planRecorded(
   const { nowMs, refusal } = context;
   const password = passwordOf(facts, record, context.newPassword);
   const wanted = { record, password, nowMs, isSuspensionRefused: Boolean(context.rules?.refusal) };
+  if (isNameOnly(facts)) {
+    return planRevocation(facts, record, nowMs) ?? planSecret(facts, wanted);
+  }
   const obstacle = whyPasswordIsHeld(facts) ?? refusal;
   // Without `login`, only a refusal shows that the mirror copies the users too.
   const isCopied =
@@ -356,7 +361,7 @@ function lifetimeNote({ user, cluster }: ReachedFacts): string {
     : `; spec.auth.maxCertificateDays of the cluster lowers certificateDays from ${wantedDays} to ${days}`;
 }
 
-function planDeletion(facts: UserFacts, { isLastChance }: UserPlanContext): UserStep {
+function planDeletion(facts: UserFacts, { isLastChance, nowMs }: UserPlanContext): UserStep {
   const { user, cluster } = facts;
   if (user.metadata.finalizers?.includes(FINALIZER) !== true) {
     return { kind: "nothing" };
@@ -370,6 +375,12 @@ function planDeletion(facts: UserFacts, { isLastChance }: UserPlanContext): User
     return { kind: "release", problem: null };
   }
   const reached = reach(facts);
+  if (reached.kind === "reached" && isNameOnly(facts)) {
+    const step = planRevocation(reached.facts, recordOf(facts, nowMs, { revokes: true }), nowMs);
+    return step?.kind === "revokeName"
+      ? { ...step, releases: true }
+      : { kind: "release", problem: step?.verdict.message ?? null };
+  }
   if (reached.kind === "reached") {
     const isKept = user.spec.retentionPolicy.whenDeleted === "Retain";
     const keyPrefix = isKept ? null : keyPrefixOf(user);

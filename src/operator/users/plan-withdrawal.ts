@@ -8,6 +8,7 @@ import { userNameOf } from "./raft-user.ts";
 import { isStandby, type UserFacts } from "./user-facts.ts";
 import { recordIn } from "./user-secret.ts";
 import { report, type UserStep } from "./user-step.ts";
+import { isNameOnly, planRevocation } from "./name-only.ts";
 
 /**
  * Decides the next step for a RaftUser that an obstacle keeps from being put in force. Whatever its
@@ -20,6 +21,13 @@ export function planWithdrawal(facts: UserFacts, obstacle: UserVerdict, nowMs: n
   }
   const { user, cluster, leader } = reached.facts;
   const { target, stored } = leader;
+  if (isNameOnly(facts)) {
+    const record = recordOf(facts, nowMs);
+    const isNew = record.generation !== (user.status?.credentials ?? record).generation;
+    return isNew
+      ? { kind: "record", fields: { credentials: record } }
+      : (planRevocation(reached.facts, record, nowMs) ?? report(obstacle));
+  }
   const { declared } = stored;
   if (declared === undefined || isStandby(cluster.observation, stored)) {
     return report(obstacle);

@@ -7,7 +7,7 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
 import { activeRestore } from "../crd/restore.ts";
-import { AdminError } from "../admin/admin-client.ts";
+import { type AdminApi, AdminError } from "../admin/admin-client.ts";
 import type { UserOutcome } from "../facts/restore-host.ts";
 import type { ManagedUser } from "../admin/user-admin.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
@@ -49,6 +49,7 @@ const ALREADY_EXISTS: number = RPC_CODE.ALREADY_EXISTS;
 
 export interface UserReconcilerDependencies extends LookDependencies {
   readonly rules: Pick<RulesReconciler, "applyTo">;
+  readonly admin: Pick<AdminApi, "status">;
   readonly logger: Logger;
   /** Unix time in milliseconds. */
   readonly nowMs: () => number;
@@ -136,7 +137,10 @@ export class UserReconciler implements Reconciler {
         const user = await this.#dependencies.host.readUser(key, signal);
         const facts = user && (await lookAtUser(user, this.#dependencies, signal));
         const step = facts && this.#plan(facts, { isLastChance: true });
-        if (facts !== null && (step?.kind === "remove" || step?.kind === "release")) {
+        if (
+          facts !== null &&
+          (step?.kind === "remove" || step?.kind === "revokeName" || step?.kind === "release")
+        ) {
           const problem = (await this.#attempt(facts, step, signal))?.verdict.message;
           if (problem !== undefined) {
             await this.#act(facts, { kind: "release", problem }, signal);
@@ -235,6 +239,9 @@ export class UserReconciler implements Reconciler {
       }
       case "putUser":
         return await this.#putUser(facts, step, signal);
+      case "revokeName":
+        await this.#revokeName(user, step, signal);
+        return step.releases === true ? await host.setFinalizer(user, false, signal) : undefined;
       case "writeSecret":
         await host.writeSecret(facts, step.secret, signal);
         return void this.#passwords.delete(keyText(user.metadata));
@@ -297,6 +304,21 @@ export class UserReconciler implements Reconciler {
         normalEvent("CredentialsRevoked", "all earlier credentials are revoked"),
       );
     }
+  }
+
+  async #revokeName(
+    user: RaftUser,
+    { targets, revoked }: Extract<UserStep, { kind: "revokeName" }>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { host, admin, clusters } = this.#dependencies;
+    const options = { deadlineMs: CALL_DEADLINE_MS, signal, revokedNames: { names: [revoked] } };
+    await Promise.all(targets.map((target) => admin.status(target, options)));
+    clusters.forget(clusterKeyOf(user));
+    host.recordEvent(
+      user,
+      normalEvent("CredentialsRevoked", "all earlier credentials are revoked"),
+    );
   }
 
   async #remove(

@@ -5,6 +5,7 @@ import type { ClusterObservation } from "../facts/ask.ts";
 import { type CredentialsRecord, type RaftUser, userNameOf } from "./raft-user.ts";
 import type { FoundCluster } from "./user-facts.ts";
 import type { UserSecret } from "./user-host.ts";
+import { refusesClientTls } from "../crd/access.ts";
 
 export type Login = KeyPair | { readonly password: string };
 
@@ -17,9 +18,7 @@ export interface SecretSource {
 
 /** Returns the CAs with which clients verify the members, or null if clients cannot use TLS. */
 export function trustedByClients({ cluster, certificates }: ClusterObservation): string | null {
-  return cluster.spec.tls?.client?.mode === "Off" || !certificates
-    ? null
-    : trustedAtBothSites(certificates);
+  return refusesClientTls(cluster) || !certificates ? null : trustedAtBothSites(certificates);
 }
 
 export function buildUserSecret(source: SecretSource, login: Login): UserSecret {

@@ -5,6 +5,7 @@ import type { UserVerdict } from "./judge-user.ts";
 import type { CredentialsRecord, RaftUserStatus } from "./raft-user.ts";
 import type { UserSecret } from "./user-host.ts";
 import type { SecretSource } from "./user-secret.ts";
+import type { RevokedName } from "../../tls/revoked-names.ts";
 
 export type UserStep =
   | { readonly kind: "addFinalizer" }
@@ -19,6 +20,14 @@ export type UserStep =
    */
   | { readonly kind: "revokeLost"; readonly credentials: CredentialsRecord }
   | { readonly kind: "putUser"; readonly target: AdminTarget; readonly user: ManagedUser }
+  /** Revokes certificates at the members of a custom state machine. */
+  | {
+      readonly kind: "revokeName";
+      readonly targets: readonly AdminTarget[];
+      readonly revoked: RevokedName;
+      /** True if the RaftUser is being deleted, so that its finalizer is removed afterwards. */
+      readonly releases?: boolean;
+    }
   | {
       readonly kind: "restrict";
       readonly target: AdminTarget;

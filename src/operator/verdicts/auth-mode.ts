@@ -15,8 +15,9 @@ import {
   whyOpen,
 } from "./member-auth.ts";
 import { whyNotRevoked } from "./revocations.ts";
-import { runsCustomMachine } from "./spec-supported.ts";
+import { runsCustomMachine } from "../members/machine-kind.ts";
 import { no, yes, type VerdictOf } from "./verdict.ts";
+import { firstAuthMode, isFounding, lacksFirstMode } from "./founding.ts";
 
 /**
  * The resource's status shows the last call from an unauthenticated client. It is updated at most
@@ -42,7 +43,7 @@ export function planAuthMode(observation: ClusterObservation): AuthModeStep {
     return { kind: "done" };
   }
   const { spec, metadata } = observation.cluster;
-  const mode = spec.auth?.mode ?? null;
+  const mode = spec.auth?.mode ?? (lacksFirstMode(observation) ? firstAuthMode(observation) : null);
   const members = assignedPods(observation);
   const leader = leaderOf(members);
   const current = reportOf(members);
@@ -60,7 +61,8 @@ export function planAuthMode(observation: ClusterObservation): AuthModeStep {
   if (mode === null) {
     return { kind: "set", mode, leader };
   }
-  const ignorant = mode === "Require" ? findIgnorant(observation, members) : undefined;
+  const mayLockOut = mode === "Require" && current?.mode !== mode && !isFounding(observation);
+  const ignorant = mayLockOut ? findIgnorant(observation, members) : undefined;
   return ignorant === undefined
     ? { kind: "set", mode, leader }
     : { kind: "wait", why: `${ignorant.pod.name} has not loaded the client CAs yet` };
@@ -93,19 +95,14 @@ function reportOf(members: readonly AssignedPod[]): NodeAuth | undefined {
   return (leaderOf(members) ?? members.find(({ node }) => node.auth !== undefined))?.node.auth;
 }
 
-/**
- * Computes `status.auth`. Returns undefined if `spec.auth` is unset or the mode is not known yet.
- */
+/** Computes `status.auth`. Returns undefined while the mode is not known. */
 export function authRecord(observation: ClusterObservation): AuthStatus | undefined {
-  const { spec, status } = observation.cluster;
+  const { status } = observation.cluster;
   const members = assignedPods(observation);
-  const isCustom = runsCustomMachine(observation);
-  const mode = isCustom
+  const mode = runsCustomMachine(observation)
     ? weakestMode(observation)
     : (reportOf(members)?.mode ?? status?.auth?.mode);
-  // New members of a custom state machine get the recorded mode if the spec no longer has one.
-  const isNeeded = spec.auth !== undefined || (isCustom && mode !== "Off");
-  if (!isNeeded || mode === undefined) {
+  if (mode === undefined) {
     return undefined;
   }
   const lastAnonymousCall = lastCall(
@@ -131,28 +128,19 @@ function lastCall(
   return isNews ? { time: rfc3339(last.atMs), method: last.method, address: last.address } : known;
 }
 
-/**
- * Computes the status condition Authenticated, which is True if every client must authenticate.
- * Returns null if `spec.auth` is unset, unless a revocation is not in force.
- */
-export function authenticatedVerdict(
-  observation: ClusterObservation,
-): VerdictOf<"Authenticated"> | null {
+/** Computes the status condition Authenticated, which is True if every client must authenticate. */
+export function authenticatedVerdict(observation: ClusterObservation): VerdictOf<"Authenticated"> {
   const { cluster, certificateState, authRefusal } = observation;
-  const { auth } = cluster.spec;
-  const unrevoked = whyNotRevoked(observation);
-  const revocation = unrevoked === null ? null : no("RevocationNotInForce", unrevoked);
-  if (auth === undefined) {
-    return revocation;
-  }
-  const wanted =
-    auth.mode === undefined ? "the removal of spec.auth.mode" : `spec.auth.mode ${auth.mode}`;
+  const { auth = {} } = cluster.spec;
+  const unset = isFounding(observation) ? "the default mode" : "the removal of spec.auth.mode";
+  const wanted = auth.mode === undefined ? unset : `spec.auth.mode ${auth.mode}`;
   const open = whyOpen(observation);
   if (open !== null) {
     return no("AuthNotEnforced", open);
   }
-  if (revocation !== null) {
-    return revocation;
+  const unrevoked = whyNotRevoked(observation);
+  if (unrevoked !== null) {
+    return no("RevocationNotInForce", unrevoked);
   }
   const step = planAuthMode(observation);
   const own = planMemberAuth(observation);
@@ -160,7 +148,8 @@ export function authenticatedVerdict(
     const what = step.kind === "set" || own !== null ? wanted : "spec.auth.defaultLimits";
     return refusedVerdict(observation, `${what} is not in force: ${authRefusal}`);
   }
-  if (step.kind !== "done") {
+  // The mode stays in force while the operator gives it up, however long that has to wait.
+  if (step.kind !== "done" && (auth.mode !== undefined || isFounding(observation))) {
     const why =
       step.kind === "wait" ? step.why : "the members are changing their authentication mode";
     return no("Changing", `${wanted} is not in force yet: ${why}`);
@@ -186,7 +175,9 @@ export function authenticatedVerdict(
     return no("Changing", `the certificates of users are not complete: ${waitingFor}`);
   }
   const record = authRecord(observation);
-  return record === undefined ? no("Starting", "no node has answered yet") : inForce(record);
+  return record === undefined
+    ? no("Starting", "no member has reported its mode yet")
+    : inForce(record);
 }
 
 /** A closed cluster may refuse changes of its users until it is opened, which needs no warning. */

@@ -11,19 +11,18 @@ import {
   kept,
   type VerdictOf,
 } from "./verdict.ts";
+import { lacksFirstMode, whyLoginImpossible } from "./founding.ts";
 
 /**
  * Computes the status condition Initialized. A cluster is created exactly once, so the condition
  * stays True whatever happens later.
  */
-export function initializedVerdict({
-  observation,
-  assessment,
-}: ConditionFacts): VerdictOf<"Initialized"> {
+export function initializedVerdict(facts: ConditionFacts): VerdictOf<"Initialized"> {
+  const { observation, assessment } = facts;
   const { cluster } = observation;
   const { clusterID, operation } = cluster.status ?? {};
   const before = conditionOf(cluster, "Initialized");
-  const isMade = operation?.type !== "Bootstrap" || bootstrapConfirmed(assessment);
+  const isMade = operation?.type !== "Bootstrap" || bootstrapConfirmed(facts);
   if (clusterID !== undefined && (isMade || before?.status === "True")) {
     return yes("BootstrapCompleted", `cluster ${clusterID} exists`);
   }
@@ -31,17 +30,23 @@ export function initializedVerdict({
     return kept(before);
   }
   const { identity } = assessment;
-  const message =
-    "message" in identity ? identity.message : "the first member has not formed a quorum yet";
-  return no("BootstrapPending", message);
+  const awaited =
+    assessment.leader === null
+      ? "the first member has not formed a quorum yet"
+      : "the authentication mode is not in force yet";
+  const message = "message" in identity ? identity.message : awaited;
+  return no("BootstrapPending", whyLoginImpossible(observation) ?? message);
 }
 
 /**
  * Whether the bootstrap that the status records is complete: the first member responds with the ids
- * that were reserved for it and is the leader.
+ * that were reserved for it, is the leader, and enforces the authentication mode.
  */
-export function bootstrapConfirmed(assessment: Assessment): boolean {
-  return assessment.identity.kind === "established" && assessment.leader !== null;
+export function bootstrapConfirmed({
+  observation,
+  assessment: { identity, leader },
+}: Pick<ConditionFacts, "observation" | "assessment">): boolean {
+  return identity.kind === "established" && leader !== null && !lacksFirstMode(observation);
 }
 
 export function availableVerdict(facts: ConditionFacts): VerdictOf<"Available"> {

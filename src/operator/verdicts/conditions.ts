@@ -43,7 +43,6 @@ type OptionalType =
   | "Closed"
   | "DataIntact"
   | "Encrypted"
-  | "Authenticated"
   | "SpecSupported"
   | "UsersDeclared"
   | "TenantRulesApplied"

@@ -9,9 +9,10 @@ import { ENFORCE_AUTH_ANNOTATION, isAuthConfirmed } from "../crd/custom-machine.
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { PodObservation } from "../facts/host.ts";
 import { type AssignedPod, assignedPods } from "../members/identity.ts";
-import { runsCustomMachine } from "./spec-supported.ts";
+import { runsCustomMachine } from "../members/machine-kind.ts";
 import { conditionOf } from "./verdict.ts";
 import { isTooOld } from "../facts/old-members.ts";
+import { firstAuthMode } from "./founding.ts";
 
 const HOSTS_NAMED_MAX = 20;
 
@@ -35,7 +36,7 @@ export function planMemberAuth(observation: ClusterObservation): MemberAuthPlan 
   const modes = members.map(({ node }) => node.memberAuth?.mode);
   const current = AUTH_MODES.findLast((one) => modes.includes(one)) ?? recorded ?? null;
   // As with the key-value store, removing the field does not open the cluster.
-  const asked = spec.auth?.mode ?? current ?? "Off";
+  const asked = spec.auth?.mode ?? current ?? firstAuthMode(observation);
   const obstacle = findObstacle(observation, { members, current, asked });
   const mode = obstacle === null ? asked : current;
   const pods = observation.pods.flatMap(({ pod, report }) => {

@@ -8,6 +8,7 @@ import { deletionSentence, overduePods } from "./silence.ts";
 import type { Verdict } from "./transients.ts";
 import { type ConditionFacts, no, unknown, yes, type VerdictOf } from "./verdict.ts";
 import { lastingOutageSentence } from "./lasting-outage.ts";
+import { appUserVerdict, whyLoginImpossible } from "./founding.ts";
 
 export function scaleBlockedVerdict({
   observation,
@@ -116,6 +117,14 @@ export function stalledVerdict({
   const lasting = LASTING_BLOCK_REASONS.find((reason) => reason === scaleBlocked.reason);
   if (scaleBlocked.status === "True" && lasting !== undefined) {
     return yes(lasting, scaleBlocked.message);
+  }
+  const noLogin = whyLoginImpossible(facts.observation);
+  if (noLogin !== null) {
+    return yes("LoginImpossible", noLogin);
+  }
+  const noSecret = facts.observation.awaitedUser?.problem && appUserVerdict(facts.observation);
+  if (noSecret) {
+    return yes("AppSecretMissing", noSecret.message);
   }
   // A deleted claim comes last, because the other problems stand in the way of its rescue.
   return problem?.reason === "ClaimDeleted"

@@ -11,6 +11,7 @@ import { deletionSentence } from "./silence.ts";
 import type { Verdict } from "./transients.ts";
 import { type ConditionFacts, no, yes, type VerdictOf } from "./verdict.ts";
 import { whyStuckOnOldMembers } from "./members-too-old.ts";
+import { appUserVerdict } from "./founding.ts";
 
 /**
  * The inputs of the status condition Ready: what the operator knows about the cluster, and the
@@ -43,6 +44,7 @@ export function readyVerdict(input: ReadyFacts): VerdictOf<"Ready"> {
     whyNotAsSpecified(input) ??
     whyMembersAreNotReady(facts) ??
     whyNotSuspended(facts) ??
+    appUserVerdict(facts.observation) ??
     yes("MembersReady", `${voters} of ${replicas} members are ready`)
   );
 }

@@ -1,7 +1,8 @@
-import { includesRevoked, mergeRevoked, type RevokedName } from "../../tls/revoked-names.ts";
+import { includesRevoked, type RevokedName } from "../../tls/revoked-names.ts";
 import { someNames } from "../../utils/some-names.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { PodObservation } from "../facts/host.ts";
+import { reportedRevocations } from "../facts/member-certificates.ts";
 
 const NAMED_MAX = 5;
 
@@ -9,14 +10,6 @@ const NAMED_MAX = 5;
 export interface RevocationPlan {
   readonly revoked: readonly RevokedName[];
   readonly pods: readonly PodObservation[];
-}
-
-export function reportedRevocations({ pods }: ClusterObservation): readonly RevokedName[] {
-  return mergeRevoked(
-    pods.flatMap(({ report }) =>
-      report.kind === "answered" ? (report.status.tls?.revokedNames ?? []) : [],
-    ),
-  );
 }
 
 /** While the operator's record cannot be read, a new member gets what the others have. */

@@ -1,25 +1,7 @@
-import { hasCustomMachine, whyUnsupported } from "../crd/custom-machine.ts";
+import { whyUnsupported } from "../crd/custom-machine.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import { assignedPods, leaderOf } from "../members/identity.ts";
+import { runsCustomMachine } from "../members/machine-kind.ts";
 import { no, type VerdictOf, yes } from "./verdict.ts";
-
-/** Returns true if the cluster runs a custom state machine. The leader's answer counts first. */
-export function runsCustomMachine(observation: ClusterObservation): boolean {
-  const members = assignedPods(observation);
-  const leader = leaderOf(members);
-  for (const { node } of leader === null ? members : [leader, ...members]) {
-    if (node.memberAuth !== undefined) {
-      return true;
-    }
-    if (node.auth !== undefined || node.revision > 0) {
-      return false;
-    }
-  }
-  return (
-    hasCustomMachine(observation.cluster) ||
-    observation.pods.some(({ report }) => report.kind === "answered" && report.status.memberAuth)
-  );
-}
 
 /** Computes the condition SpecSupported, which only a cluster with a custom state machine has. */
 export function specSupportedVerdict(

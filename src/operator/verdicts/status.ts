@@ -137,7 +137,7 @@ function operationOf({ observation, assessment, membership }: Verdicts): Operati
     return null;
   }
   if (operation.type === "Bootstrap") {
-    return bootstrapConfirmed(assessment) ? null : operation;
+    return bootstrapConfirmed({ observation, assessment }) ? null : operation;
   }
   const phase = "phase" in membership ? membership.phase : null;
   return phase === null ? operation : { ...operation, phase };

@@ -1,10 +1,19 @@
 import { isDeepStrictEqual } from "node:util";
-import { INITIAL_POLICY, type TlsPolicy } from "../../tls/policy.ts";
+import {
+  CLIENT_CERTIFICATES,
+  CLIENT_MODES,
+  INITIAL_POLICY,
+  PEER_MODES,
+  type TlsPolicy,
+} from "../../tls/policy.ts";
 import type { RaftCluster, TlsRecord } from "../crd/api-types.ts";
 import { conditionOf } from "./verdict.ts";
 import { assignedPods } from "../members/identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { type MemberTls, type NextPolicy, nextPolicy } from "./next-policy.ts";
+import { foundingModes } from "../crd/access.ts";
+import { activeRestore } from "../crd/restore.ts";
+import { isFounding, retainedAccess } from "./founding.ts";
 
 /**
  * The reason of the status condition Encrypted once every member enforces the wanted TLS policy.
@@ -28,14 +37,14 @@ export function firstRecord({
   cluster: { spec, status },
   workload,
   pods,
-  encryptsByDefault,
+  securesByDefault,
 }: ClusterObservation): TlsRecord | null {
   if (status?.tls !== undefined) {
     return null;
   }
   const isNew = workload === null && pods.length === 0 && status?.clusterID === undefined;
-  if (isNew && (encryptsByDefault || spec.tls !== undefined)) {
-    return { peersByDefault: encryptsByDefault || spec.tls?.peers?.enabled === true };
+  if (isNew && (securesByDefault || spec.tls !== undefined)) {
+    return { peersByDefault: securesByDefault || spec.tls?.peers?.enabled === true };
   }
   // The resource's status does not say that the nodes have certificates, but the status may have
   // been lost. The StatefulSet shows whether its pods already mount certificates, in which case
@@ -55,7 +64,9 @@ export function planPolicy(observation: ClusterObservation): NextPolicy | null {
     return null;
   }
   const members = membersOf(observation);
-  const current = record.policy ?? policyToBeginWith(observation, members);
+  const current = isFounding(observation)
+    ? foundingPolicy(observation, members)
+    : (record.policy ?? foundPolicy(observation, members));
   if (current === null) {
     return null;
   }
@@ -87,56 +98,98 @@ export function nextRecord(observation: ClusterObservation): TlsRecord | undefin
   return { policy, peersByDefault: before?.peersByDefault ?? policy.peers !== "Off" };
 }
 
-/**
- * Returns the TLS policy that the spec asks for. If the spec does not say whether members use TLS
- * with each other, and the status records no default, that setting stays as it is.
- */
+/** Whether the first member of a new cluster would not yet refuse the connections that it must. */
+export function lacksFirstPolicy(observation: ClusterObservation): boolean {
+  if (observation.cluster.status?.tls === undefined || !isFounding(observation)) {
+    return false;
+  }
+  const policy = planPolicy(observation)?.policy;
+  return (
+    policy === undefined ||
+    membersOf(observation).some(
+      (one) =>
+        one.kind === "answered" &&
+        (one.policy.client !== policy.client ||
+          one.policy.clientCertificates !== policy.clientCertificates),
+    )
+  );
+}
+
+/** Returns the TLS policy that the spec asks for. What it leaves unset stays as it is. */
 function wantedPolicy({ spec: { tls }, status }: RaftCluster, current: TlsPolicy): TlsPolicy {
   const isByDefault = status?.tls?.peersByDefault ?? current.peers !== "Off";
+  const client = tls?.client?.mode ?? current.client;
+  // Demanding certificates protects nothing while clients may use plaintext instead.
+  const keptCertificates = client === "Require" ? current.clientCertificates : "None";
   return {
-    client: tls?.client?.mode ?? "Allow",
-    clientCertificates: tls?.client?.certificates ?? "None",
+    client,
+    clientCertificates: tls?.client?.certificates ?? keptCertificates,
     peers: (tls?.peers?.enabled ?? isByDefault) ? "Require" : "Off",
   };
 }
 
 /**
- * Returns the TLS policy to start from when the status has none, or null until the nodes that
- * determine it have responded.
+ * A new cluster has no client that a change could lock out, so its rules for clients apply at once.
+ * It also skips the gradual change between members, so that none ever sends anything in plaintext.
  */
-function policyToBeginWith(
+function foundingPolicy(
   observation: ClusterObservation,
   members: readonly MemberTls[],
 ): TlsPolicy | null {
   const { cluster } = observation;
-  const isFounded = cluster.status?.clusterID !== undefined || assignedPods(observation).length > 0;
-  if (isFounded) {
-    return found(members);
-  }
-  if (members.length === 0 || members.some(({ kind }) => kind === "silent")) {
+  const recorded = cluster.status?.tls?.policy;
+  if (recorded === undefined && members.some(({ kind }) => kind === "silent")) {
     return null;
   }
-  // A new cluster needs no gradual change from plaintext to TLS. It starts with the wanted mode, so
-  // no member ever sends anything in plaintext.
+  const first = { ...INITIAL_POLICY, client: foundingModes(observation).client };
+  const wanted = wantedPolicy(cluster, first);
   const areAllAble = members.every((one) => one.kind === "answered" && one.problem === null);
-  return areAllAble
-    ? { ...INITIAL_POLICY, peers: wantedPolicy(cluster, INITIAL_POLICY).peers }
-    : INITIAL_POLICY;
+  const peers = recorded?.peers ?? (areAllAble ? wanted.peers : "Off");
+  return { ...wanted, peers };
 }
 
 /**
- * Returns the strictest TLS policy that any member enforces, for a cluster whose status records
- * none. Returns null if no member responds.
+ * Returns the strictest TLS policy that any member enforces, for an existing cluster whose status
+ * records none. Returns null until a node has responded that can tell.
  */
-function found(members: readonly MemberTls[]): TlsPolicy | null {
+function foundPolicy(
+  observation: ClusterObservation,
+  members: readonly MemberTls[],
+): TlsPolicy | null {
+  const { cluster } = observation;
+  const isKnown =
+    cluster.status?.clusterID !== undefined ||
+    activeRestore(cluster) !== null ||
+    assignedPods(observation).length > 0;
   const policies = members.flatMap((one) => (one.kind === "answered" ? [one.policy] : []));
-  const isAnswered = members.some(({ kind }) => kind !== "silent");
-  return (
-    policies.find(({ peers }) => peers === "Require") ??
-    policies.find(({ peers }) => peers === "Prefer") ??
-    policies[0] ??
-    (isAnswered ? INITIAL_POLICY : null)
-  );
+  if (!isKnown || policies.length === 0) {
+    return null;
+  }
+  // An empty volume has the initial policy, which says nothing about the cluster.
+  const assigned = assignedPods(observation).map(({ node }) => (node.tls ?? NO_TLS).policy);
+  const clients =
+    assigned.length > 0 ? assigned : [retainedAccess(observation).tls ?? INITIAL_POLICY];
+  return {
+    client:
+      strictest(
+        CLIENT_MODES,
+        clients.map(({ client }) => client),
+      ) ?? "Allow",
+    clientCertificates:
+      strictest(
+        CLIENT_CERTIFICATES,
+        clients.map((one) => one.clientCertificates),
+      ) ?? "None",
+    peers:
+      strictest(
+        PEER_MODES,
+        policies.map(({ peers }) => peers),
+      ) ?? "Off",
+  };
+}
+
+function strictest<Mode>(order: readonly Mode[], modes: readonly Mode[]): Mode | undefined {
+  return order.findLast((mode) => modes.includes(mode));
 }
 
 function membersOf({ pods, certificates }: ClusterObservation): readonly MemberTls[] {

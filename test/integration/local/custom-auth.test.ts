@@ -82,6 +82,44 @@ it("a name that is removed from the spec is refused, also after a restart", asyn
   expect((await run("query", "1")).stdout).toContain('"root"');
 });
 
+it("a RaftUser is a name, whose certificates a new generation and a deletion revoke", async () => {
+  const { raftctl, run, up } = await create("  tls: {}\n  auth: {mode: Require}\n");
+  const cluster = await readFile(raftctl.manifest, "utf8");
+  const declare = async (generation: number | null): Promise<void> => {
+    const user = `---
+apiVersion: raft.crabmq.io/v1alpha1
+kind: RaftUser
+metadata: {name: app}
+spec: {clusterName: demo, access: Ranges, ranges: [{prefix: ""}], authentication: {generation: ${generation}}}
+`;
+    await writeFile(raftctl.manifest, generation === null ? cluster : `${cluster}${user}`);
+    await up();
+  };
+  const copyLogin = async (copy: string): Promise<readonly string[]> => {
+    const { stdout } = await run("local", "env", "--user", "app", "--json");
+    const files = JSON.parse(stdout) as Record<string, string>;
+    return await Promise.all(
+      ["cacert", "cert", "key"].map(async (name) => {
+        await copyFile(files[name]!, join(raftctl.root, `${copy}-${name}`));
+        return `--${name}=${join(raftctl.root, `${copy}-${name}`)}`;
+      }),
+    );
+  };
+  const ask = (login: readonly string[]) => raftctl.run("query", "1", ...login);
+
+  await declare(1);
+  const first = await copyLogin("first");
+  expect((await ask(first)).stdout).toContain('"default/app"');
+
+  await declare(2);
+  const second = await copyLogin("second");
+  expect((await ask(first)).stderr).toContain("has been revoked");
+  expect((await ask(second)).stdout).toContain('"default/app"');
+
+  await declare(null);
+  await eventually(async () => expect((await ask(second)).stderr).toContain("has been revoked"));
+});
+
 it("a cluster whose volume has no mode stays open until the switch is confirmed", async () => {
   const { raftctl, run, up, anonymous } = await create("  auth: {mode: Require}\n");
   await up();

@@ -348,6 +348,10 @@ export class UserWorld {
     const clusters = this.#clusters(host);
     return new UserReconciler({
       host,
+      admin: {
+        status: (target, options) =>
+          new AdminClient().status(this.#target(target), { ...options, ...PATIENT }),
+      },
       clusters,
       users: this.#users(),
       rules: this.#createRules(clusters),

@@ -143,3 +143,39 @@ describe("an anonymous client in the mode Allow", () => {
     await eventually(async () => expect((await nobody.range({ key })).kvs).toEqual([]));
   });
 });
+
+describe("a user with the empty prefix", () => {
+  const access = v1.UserAccess.USER_ACCESS_RANGES;
+  const all = { key: latin1("\0"), rangeEnd: latin1("\0"), read: true, write: true };
+
+  it("uses all keys but those of tenants", async () => {
+    const app = await shared.add({ name: "app", access, ranges: [all] });
+    const data = encodeKvCommand({
+      type: "deleteRange",
+      key: SECRET,
+      rangeEnd: NONE,
+      prevKv: true,
+    });
+    const proposal = v1.ProposeRequest.encode({ data }).finish();
+
+    await app.put("greeting", "hello");
+    await expect(app.range({ key: SECRET })).rejects.toMatchObject(DENIED);
+    await expect(app.delete("t", "u")).rejects.toMatchObject(DENIED);
+    await expect(app.put("own", "1", lease)).rejects.toMatchObject(DENIED);
+    await expect(app.exchange("raft.v1.Client/Propose", proposal, 1)).rejects.toMatchObject(DENIED);
+    expect(await tenant.list()).toEqual(["k=secret"]);
+  });
+
+  it("reaches a tenant that another of its ranges names", async () => {
+    const named = {
+      key: latin1("tenants/"),
+      rangeEnd: latin1("tenants0"),
+      read: true,
+      write: false,
+    };
+    const auditor = await shared.add({ name: "auditor", access, ranges: [all, named] });
+
+    expect((await auditor.range({ key: SECRET })).kvs).toHaveLength(1);
+    await expect(auditor.put("tenants/a/k", "mine")).rejects.toMatchObject(DENIED);
+  });
+});

@@ -52,7 +52,7 @@ export function planReplacement(
     volumes: [],
     orphaned: false,
     authCommand: "",
-    encryptsByDefault: false,
+    securesByDefault: false,
     makesBackups: false,
     setsVolumesAside: isLocal,
     adminToken: null,

@@ -82,19 +82,25 @@ export class AuthTable {
 
   /**
    * Returns the rights that a member checks before it reads or proposes. They are those of
-   * `AuthState.rightsOf`, except that anonymous clients are kept away from the data of tenants.
+   * `AuthState.rightsOf`, except for those that `TenantShield` takes away.
    */
   rightsOf(caller: Caller): Rights | ProposalRefusal {
-    return this.#shieldedRights(caller) ?? this.#state.rightsOf(caller);
+    const rights = this.#state.rightsOf(caller);
+    return "message" in rights ? rights : (this.#shieldedRights(caller) ?? rights);
   }
 
-  /** Returns true for an anonymous client that the mode Allow admits while tenants have data. */
+  /** Returns true for a caller that could use all keys if no tenant had data. */
   isKeptFromTenants(caller: Caller): boolean {
     return this.#shieldedRights(caller) !== null;
   }
 
-  #shieldedRights({ kind }: Caller): Rights | null {
-    return kind === "anonymous" && this.#state.mode === "Allow" ? this.#shield.rights() : null;
+  #shieldedRights(caller: Caller): Rights | null {
+    const { mode, users } = this.#state;
+    if (caller.kind === "anonymous") {
+      return mode === "Allow" ? this.#shield.rights() : null;
+    }
+    const user = caller.kind === "user" && mode !== "Off" ? users.get(caller.name) : undefined;
+    return user === undefined ? null : this.#shield.rightsOf(user);
   }
 
   /** Why the caller may not read these keys; null if it may. */
@@ -138,8 +144,8 @@ export class AuthTable {
     return views.read((view) => {
       for (const id of ids) {
         const lease = leases.get(id);
-        // A tenant's lease is closed to anonymous clients even while it has no keys.
-        if (lease?.owner !== undefined && caller.kind === "anonymous") {
+        // A tenant's lease is protected even while it has no keys.
+        if (lease?.owner !== undefined && this.isKeptFromTenants(caller)) {
           return false;
         }
         if (lease !== null && !areLeaseKeysAmong(keys, lease, view)) {

@@ -28,6 +28,11 @@ export class KeyRanges {
     return new KeyRanges(merged);
   }
 
+  /** Returns the keys that are in either set. */
+  with(other: KeyRanges): KeyRanges {
+    return KeyRanges.of([...this.#ranges, ...other.#ranges]);
+  }
+
   /** Returns the set of all keys that are not in this set. */
   complement(): KeyRanges {
     const starts = ["", ...this.#ranges.map(({ end }) => end)];

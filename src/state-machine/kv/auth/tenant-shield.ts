@@ -1,9 +1,10 @@
 import type { Tenant } from "../../../model/caller.ts";
 import { prefixBounds } from "../rows/key-bounds.ts";
-import type { AuthState } from "./auth-state.ts";
+import type { AuthState, User } from "./auth-state.ts";
 import { marksOfDeleted } from "./deletion-marks.ts";
 import { KeyRanges } from "./key-ranges.ts";
-import type { Rights } from "./rights.ts";
+import { type Rights, rightsOfRoles } from "./rights.ts";
+import type { Permission } from "../commands/auth-change.ts";
 
 export interface TenantShieldDependencies {
   /** Returns the revision of the keys, including a batch of log entries that is being applied. */
@@ -15,9 +16,10 @@ export interface TenantShieldDependencies {
 }
 
 /**
- * Computes the rights that anonymous clients have in the mode Allow while the store holds data of
- * tenants. A member checks them before it reads or proposes. Applying an entry must not use them,
- * because that would change the effect of entries that are already in a log.
+ * Keeps the data of tenants from callers that may use all keys without being root: anonymous
+ * clients in the mode Allow, and managed users with the empty prefix. A member checks these rights
+ * before it reads or proposes. Applying an entry must not use them, because that would change the
+ * effect of entries that are already in a log.
  */
 export class TenantShield {
   readonly #dependencies: TenantShieldDependencies;
@@ -31,6 +33,7 @@ export class TenantShield {
    */
   readonly #ended = new Map<string, number>();
   #rights: Rights | null = null;
+  readonly #ofUsers = new WeakMap<User, { readonly outside: Rights; readonly rights: Rights }>();
 
   constructor(dependencies: TenantShieldDependencies) {
     this.#dependencies = dependencies;
@@ -89,6 +92,28 @@ export class TenantShield {
   }
 
   /**
+   * Returns a user's rights with its range of all keys cut down to those of `rights`, or null if
+   * nothing is cut. Its other ranges stay, so one that names a tenant's prefix still reaches it.
+   */
+  rightsOf(user: User): Rights | null {
+    const access = user.managed?.access;
+    const permissions = access?.kind === "ranges" ? access.permissions : [];
+    const outside = permissions.some(isAllKeys) ? this.rights() : null;
+    const known = outside === null ? undefined : this.#ofUsers.get(user);
+    if (outside === null || known?.outside === outside) {
+      return known?.rights ?? null;
+    }
+    const named = rightsOfRoles([{ permissions: permissions.filter((one) => !isAllKeys(one)) }]);
+    const keysFor = (use: "read" | "write"): KeyRanges =>
+      permissions.some((one) => isAllKeys(one) && [use, "readwrite"].includes(one.type))
+        ? named[use].with(outside[use])
+        : named[use];
+    const rights = { ...named, read: keysFor("read"), write: keysFor("write") };
+    this.#ofUsers.set(user, { outside, rights });
+    return rights;
+  }
+
+  /**
    * Drops the prefixes whose revision a compaction has passed. A marked prefix stays if it still
    * has values, as after a restore to a revision before the tenant's deletion.
    */
@@ -119,4 +144,8 @@ export class TenantShield {
 
 function marksIn(state: AuthState): ReadonlyMap<string, string> {
   return new Map(marksOfDeleted(state).map(({ role, prefix }) => [role, prefix]));
+}
+
+function isAllKeys({ key, rangeEnd }: Permission): boolean {
+  return key === "\0" && rangeEnd === "\0";
 }

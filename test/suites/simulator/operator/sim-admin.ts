@@ -26,6 +26,7 @@ import type { Simulation } from "../simulation.ts";
 import { CallLost, type OperatorWire } from "./operator-wire.ts";
 import type { Pods } from "./pods.ts";
 import type { Replacements } from "./replacements.ts";
+import { encodeAuthMode } from "../../../../src/operator/admin/node-auth.ts";
 
 const { v1 } = raft;
 
@@ -78,7 +79,10 @@ export class SimAdmin implements AdminApi {
     call: BootstrapCall,
     options: AdminCallOptions,
   ): Promise<void> {
-    const request = v1.BootstrapRequest.encode(call).finish();
+    const request = v1.BootstrapRequest.encode({
+      ...call,
+      authMode: encodeAuthMode(call.authMode ?? null),
+    }).finish();
     await this.#change("Bootstrap", request, { target, options, text: JSON.stringify(call) });
   }
 

@@ -42,7 +42,7 @@ export class SimulatedHost extends KubernetesHost {
   ): Promise<HostObservation | null> {
     const seen = await super.observe(...request);
     this.#caller.seen = seen?.cluster ?? null;
-    return seen === null ? null : { ...seen, encryptsByDefault: false };
+    return seen === null ? null : { ...seen, securesByDefault: false };
   }
 
   override async writeStatus(

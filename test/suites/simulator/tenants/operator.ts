@@ -73,10 +73,11 @@ export class Operator {
   #start(): () => Promise<void> {
     const [world, site, host, users] = [this.#world, this.#site, this.#host(), this.#users()];
     const nowMs = (): number => world.time.now();
+    const admin = { status: async () => statusOf(site.member) };
     const clusters = new SharedClusters({
       host,
       certificates: { readOwn: async () => null },
-      admin: { status: async () => statusOf(site.member) },
+      admin,
       nowMs,
     });
     const warn = (message: string): void => world.expect(false, "operator-settles", message);
@@ -85,6 +86,7 @@ export class Operator {
     const rules = new RulesReconciler({ clusters, users, onChanged: () => undefined });
     const reconciler = new UserReconciler({
       host,
+      admin,
       clusters,
       users,
       rules,

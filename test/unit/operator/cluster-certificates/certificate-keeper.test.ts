@@ -18,7 +18,7 @@ import { findChainProblem } from "../../../../src/tls/chain.ts";
 import { readCertificates } from "../../../../src/tls/pem.ts";
 import { MemoryCertificates } from "../../../support/memory-certificates.ts";
 import { TestCa } from "../../../support/test-certificates.ts";
-import { sampleCluster } from "../crd/sample-cluster.ts";
+import { existingCluster, sampleCluster } from "../crd/sample-cluster.ts";
 import { PLAIN_HOST, PLAIN_POD, PLAIN_NODE } from "../../../support/plain-observation.ts";
 
 const DAY_MS = 24 * 3600 * 1000;
@@ -49,7 +49,7 @@ describe("the certificates of a cluster", () => {
 
   const observation = (): ClusterObservation => ({
     ...PLAIN_HOST,
-    cluster: sampleCluster({ tls }),
+    cluster: existingCluster({ tls }),
     workload: null,
     volumes: [],
     adminToken: "token",

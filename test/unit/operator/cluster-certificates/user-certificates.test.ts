@@ -11,7 +11,7 @@ import { HostError } from "../../../../src/operator/crd/host-error.ts";
 import { readCertificates } from "../../../../src/tls/pem.ts";
 import { isRevoked, type RevokedName } from "../../../../src/tls/revoked-names.ts";
 import { MemoryCertificates } from "../../../support/memory-certificates.ts";
-import { sampleCluster } from "../crd/sample-cluster.ts";
+import { existingCluster, sampleCluster } from "../crd/sample-cluster.ts";
 import { findRefusal } from "./handshake.ts";
 import { authority, DAY_MS, leafOf, NOW_MS } from "./pairs.ts";
 
@@ -215,8 +215,8 @@ describe("the certificates of users", () => {
     expect([secret("new"), secret("old-0")]).toEqual([undefined, expect.anything()]);
   });
 
-  it("do not exist before the spec mentions users, but outlive that", async () => {
-    const without = sampleCluster({});
+  it("do not exist in an open cluster before the spec mentions users, but outlive that", async () => {
+    const without = existingCluster();
     expect(await keepUsersCa(without, { store, nowMs }, signal)).toBeNull();
     const ca = await keepCa();
 

@@ -31,3 +31,16 @@ export function sampleCluster(spec: Partial<RaftClusterSpec> = {}): RaftCluster 
     spec: { ...MINIMAL_SPEC, ...spec },
   };
 }
+
+/** A cluster that has been founded, so that the defaults of new clusters do not apply to it. */
+export function existingCluster(spec: Partial<RaftClusterSpec> = {}): RaftCluster {
+  const initialized = {
+    type: "Initialized",
+    status: "True",
+    reason: "BootstrapCompleted",
+    message: "",
+    observedGeneration: 1,
+    lastTransitionTime: "2026-01-01T00:00:00Z",
+  } as const;
+  return { ...sampleCluster(spec), status: { conditions: [initialized] } };
+}

@@ -33,8 +33,8 @@ describe("whether clients must be users", () => {
     world.auth = { mode: "Require", isManaged: false };
     await settle(world);
 
-    expect([told(), world.condition("Authenticated")]).toEqual([[], "absent"]);
-    expect(world.current().status?.auth).toBeUndefined();
+    expect([told(), world.condition("Authenticated")]).toEqual([[], "True/UsersRequired"]);
+    expect(world.current().status?.auth).toEqual({ mode: "Require" });
   });
 
   it("warns of the users that a default storage limit does not apply to", async () => {

@@ -406,7 +406,7 @@ describe("a reservation", () => {
       ordinal: 0,
       podName: "demo-0",
       adminAddress: "admin-0",
-      call: { clusterId: "one", nodeId: 1, storeId: "s0", peerAddress: "peer-0" },
+      call: { clusterId: "one", nodeId: 1, storeId: "s0", peerAddress: "peer-0", authMode: "Off" },
     });
   });
 

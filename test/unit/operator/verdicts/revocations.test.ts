@@ -73,5 +73,7 @@ it("says that a member of 0.7.0 does not enforce a revocation, and sends it none
     reason: "RevocationNotInForce",
     message: expect.stringContaining("the image of demo-1 is too old") as string,
   });
-  expect(authenticatedVerdict(await reporting([], null, []))).toBeNull();
+  expect(authenticatedVerdict(await reporting([], null, [])).reason).not.toBe(
+    "RevocationNotInForce",
+  );
 });

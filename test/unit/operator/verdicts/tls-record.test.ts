@@ -75,7 +75,7 @@ function observed(facts: {
     workload,
     volumes: [],
     adminToken: "token",
-    encryptsByDefault: true,
+    securesByDefault: true,
     pods: says.map(podOf),
   };
 }
@@ -83,9 +83,9 @@ function observed(facts: {
 describe("whether a cluster's nodes get certificates", () => {
   it("is the default for new clusters, where the host encrypts", () => {
     expect(firstRecord(observed({}))).toEqual({ peersByDefault: true });
-    const local = { ...observed({}), encryptsByDefault: false };
+    const local = { ...observed({}), securesByDefault: false };
     expect(firstRecord(local)).toBeNull();
-    const asked = { ...observed({ tls: {} }), encryptsByDefault: false };
+    const asked = { ...observed({ tls: {} }), securesByDefault: false };
     expect(firstRecord(asked)).toEqual({ peersByDefault: false });
   });
 
@@ -108,6 +108,7 @@ describe("whether a cluster's nodes get certificates", () => {
 
 describe("the TLS mode of a new cluster", () => {
   const record = { peersByDefault: true };
+  const first = { ...INITIAL_POLICY, client: "Require" } as const;
 
   it("is not decided before every pod has answered", () => {
     expect(planPolicy(observed({ record, says: ["Off", "nothing", "Off"] }))).toBeNull();
@@ -116,21 +117,21 @@ describe("the TLS mode of a new cluster", () => {
   it("requires certificates from the beginning", () => {
     const observation = observed({ record, says: ["Off", "Off", "Off"] });
 
-    expect(nextRecord(observation)?.policy).toEqual({ ...INITIAL_POLICY, peers: "Require" });
+    expect(nextRecord(observation)?.policy).toEqual({ ...first, peers: "Require" });
   });
 
   it.each(["no TLS", "no certificate"] as const)(
-    "is plaintext first where a pod has %s, and says what it waits for",
+    "is plaintext between members first where a pod has %s, and says what it waits for",
     (says) => {
       const plan = planPolicy(observed({ record, says: ["Off", says, "Off"] }));
 
-      expect(plan?.policy).toEqual(INITIAL_POLICY);
+      expect(plan?.policy).toEqual(first);
       expect(plan?.waitingFor).toContain("demo-1");
     },
   );
 
   it("is plaintext if the spec says so", () => {
-    const tls = { peers: { enabled: false } };
+    const tls = { peers: { enabled: false }, client: { mode: "Allow" } } as const;
     const plan = planPolicy(observed({ record, tls, says: ["Off", "Off", "Off"] }));
 
     expect(plan).toEqual({ policy: INITIAL_POLICY, waitingFor: null });

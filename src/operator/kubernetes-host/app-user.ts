@@ -1,0 +1,99 @@
+import { refusesClientTls } from "../crd/access.ts";
+import { API_GROUP, API_VERSION, type RaftCluster } from "../crd/api-types.ts";
+import { HostError } from "../crd/host-error.ts";
+import { appUserName, CLUSTER_LABEL, OPERATOR_NAME } from "../crd/names.ts";
+import type { AwaitedUser } from "../facts/host.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { RAFT_USERS } from "../kube-runtime/kube-kinds.ts";
+import type { ObjectRef } from "../kube-runtime/kube-object.ts";
+import { type RaftUser, toRaftUser } from "../users/raft-user.ts";
+import { isOurs } from "./owned-objects.ts";
+
+/** The reasons of a RaftUser's condition Ready that do not end without its owner. */
+const LASTING = new Set(["SecretTaken", "NameTaken", "NoCertificates", "NotSupported", "Refused"]);
+
+/**
+ * The RaftUser that a new cluster gets for its applications. It has no owner reference, because it
+ * lives as long as the volumes. Once it exists, it belongs to the cluster's owner, who may change
+ * or delete it.
+ */
+export class AppUser {
+  readonly #client: KubeClient;
+
+  constructor(dependencies: { readonly client: KubeClient }) {
+    this.#client = dependencies.client;
+  }
+
+  /** @throws HostError UNAVAILABLE while the user of an earlier cluster is being deleted. */
+  async create(cluster: RaftCluster, signal: AbortSignal): Promise<void> {
+    const ref = refOf(cluster);
+    const found = await this.#client.get(ref, signal);
+    if (found === null) {
+      await this.#client.create(RAFT_USERS, manifestOf(cluster), signal);
+    } else if (found.metadata.deletionTimestamp !== undefined) {
+      const message = `waiting for the deletion of the earlier RaftUser ${ref.name}`;
+      throw new HostError(message, { code: "UNAVAILABLE", retryAfterMs: 2000 });
+    } else if (isOurs(cluster, found)) {
+      // The user has outlived its volumes, so its Secret does not open the new cluster yet.
+      const { secretName: _outdated, ...status } = toRaftUser(found).status ?? {};
+      await this.#client.replaceStatus(ref, { metadata: found.metadata, status }, signal);
+    }
+  }
+
+  /** Returns the user while it has never had a Secret. A ready cluster costs no request. */
+  async awaited(cluster: RaftCluster, signal: AbortSignal): Promise<AwaitedUser | null> {
+    const { conditions = [] } = cluster.status ?? {};
+    const isReady = conditions.some(({ type, status }) => type === "Ready" && status === "True");
+    const user = isReady ? null : await this.#read(cluster, signal);
+    if (user === null || user.status?.secretName !== undefined) {
+      return null;
+    }
+    const [ready] = user.status?.conditions ?? [];
+    const problem = ready !== undefined && LASTING.has(ready.reason) ? ready.message : null;
+    return { name: user.metadata.name, problem };
+  }
+
+  async delete(cluster: RaftCluster, signal: AbortSignal): Promise<void> {
+    const { uid } = (await this.#read(cluster, signal))?.metadata ?? {};
+    if (uid !== undefined) {
+      await this.#client.delete(refOf(cluster), { uid, propagation: "Background" }, signal);
+    }
+  }
+
+  /** An operator that may not read RaftUsers has created none, and still runs its clusters. */
+  async #read(cluster: RaftCluster, signal: AbortSignal): Promise<RaftUser | null> {
+    try {
+      const found = await this.#client.get(refOf(cluster), signal);
+      const isLive = found !== null && found.metadata.deletionTimestamp === undefined;
+      return isLive && isOurs(cluster, found) ? toRaftUser(found) : null;
+    } catch (error) {
+      if (error instanceof HostError && error.code === "FORBIDDEN") {
+        return null;
+      }
+      throw error;
+    }
+  }
+}
+
+function refOf({ metadata }: RaftCluster): ObjectRef {
+  return { kind: RAFT_USERS, namespace: metadata.namespace, name: appUserName(metadata.name) };
+}
+
+function manifestOf(cluster: RaftCluster) {
+  const { namespace, name: clusterName } = cluster.metadata;
+  return {
+    apiVersion: `${API_GROUP}/${API_VERSION}`,
+    kind: "RaftUser",
+    metadata: {
+      name: appUserName(clusterName),
+      namespace,
+      labels: { [CLUSTER_LABEL]: clusterName, "app.kubernetes.io/managed-by": OPERATOR_NAME },
+    },
+    spec: {
+      clusterName,
+      access: "Ranges",
+      ranges: [{ prefix: "" }],
+      authentication: { type: refusesClientTls(cluster) ? "Password" : "Certificate" },
+    },
+  };
+}
