@@ -1458,7 +1458,7 @@ spec:
                       type: object
                       properties: *userLimits
                     tenants:
-                      description: What the owner decides about single tenants, which their RaftUsers cannot override.
+                      description: What the owner decides about single tenants, which their RaftUsers cannot override. An entry grants no access, and also applies to a later tenant with the same namespace and name.
                       type: array
                       maxItems: 1000
                       x-kubernetes-list-type: map

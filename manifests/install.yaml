@@ -1479,7 +1479,7 @@ spec:
                       type: object
                       properties: *userLimits
                     tenants:
-                      description: What the owner decides about single tenants, which their RaftUsers cannot override.
+                      description: What the owner decides about single tenants, which their RaftUsers cannot override. An entry grants no access, and also applies to a later tenant with the same namespace and name.
                       type: array
                       maxItems: 1000
                       x-kubernetes-list-type: map
@@ -3485,7 +3485,7 @@ rules:
   - apiGroups: [""]
     resources: [nodes, persistentvolumes]
     verbs: [list]
-  # Their labels decide whether they may create tenants.
+  # Their labels decide whether they may create tenants, and their uids identify those tenants.
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get]

@@ -26,7 +26,7 @@ export const USER_REASONS: ReasonTexts<UserVerdict["reason"]> = {
     "Ask the owner to remove `suspend` from its entry in `spec.auth.tenants`.",
   ],
   TenantClosed: [
-    "A restore in place has brought back the keys of another tenant with this name.",
+    "The keys may be those of another tenant with this name, because [its namespace was created again](../using/tenants.md#a-namespace-that-is-created-again), or a restore in place has brought them back.",
     "Ask the cluster's owner to keep or discard those keys with the command in the message.",
   ],
   PasswordOutdated: [

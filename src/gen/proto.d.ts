@@ -15443,6 +15443,9 @@ export namespace raft {
             /** PutUserRequest previousPasswordUntilSeconds. */
             previousPasswordUntilSeconds: number;
 
+            /** PutUserRequest owner. */
+            owner?: (raft.v1.TenantOwner.$Properties|null);
+
             /**
              * Encodes the specified PutUserRequest message. Does not implicitly {@link raft.v1.PutUserRequest.verify|verify} messages.
              * @param message PutUserRequest message or plain object to encode
@@ -15476,12 +15479,78 @@ export namespace raft {
                 /** PutUserRequest previousPasswordUntilSeconds */
                 previousPasswordUntilSeconds?: (number|null);
 
+                /** PutUserRequest owner */
+                owner?: (raft.v1.TenantOwner.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a PutUserRequest. */
             type $Shape = raft.v1.PutUserRequest.$Properties;
+        }
+
+        /**
+         * Properties of a TenantOwner.
+         * @deprecated Use raft.v1.TenantOwner.$Properties instead.
+         */
+        interface ITenantOwner extends raft.v1.TenantOwner.$Properties {
+        }
+
+        /** Represents a TenantOwner. */
+        class TenantOwner {
+
+            /**
+             * Constructs a new TenantOwner.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.TenantOwner.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TenantOwner namespaceUid. */
+            namespaceUid: string;
+
+            /** TenantOwner clusterNamespaceUid. */
+            clusterNamespaceUid: string;
+
+            /**
+             * Encodes the specified TenantOwner message. Does not implicitly {@link raft.v1.TenantOwner.verify|verify} messages.
+             * @param message TenantOwner message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.TenantOwner.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TenantOwner message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.TenantOwner & raft.v1.TenantOwner.$Shape} TenantOwner
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.TenantOwner & raft.v1.TenantOwner.$Shape;
+        }
+
+        namespace TenantOwner {
+
+            /** Properties of a TenantOwner. */
+            interface $Properties {
+
+                /** TenantOwner namespaceUid */
+                namespaceUid?: (string|null);
+
+                /** TenantOwner clusterNamespaceUid */
+                clusterNamespaceUid?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TenantOwner. */
+            type $Shape = raft.v1.TenantOwner.$Properties;
         }
 
         /**
@@ -15683,6 +15752,12 @@ export namespace raft {
             /** DeleteUserRequest name. */
             name: string;
 
+            /** DeleteUserRequest owner. */
+            owner?: (raft.v1.TenantOwner.$Properties|null);
+
+            /** DeleteUserRequest keyPrefix. */
+            keyPrefix: string;
+
             /**
              * Encodes the specified DeleteUserRequest message. Does not implicitly {@link raft.v1.DeleteUserRequest.verify|verify} messages.
              * @param message DeleteUserRequest message or plain object to encode
@@ -15709,6 +15784,12 @@ export namespace raft {
 
                 /** DeleteUserRequest name */
                 name?: (string|null);
+
+                /** DeleteUserRequest owner */
+                owner?: (raft.v1.TenantOwner.$Properties|null);
+
+                /** DeleteUserRequest keyPrefix */
+                keyPrefix?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -15737,6 +15818,9 @@ export namespace raft {
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
+            /** DeleteUserResponse isForeign. */
+            isForeign: boolean;
+
             /**
              * Encodes the specified DeleteUserResponse message. Does not implicitly {@link raft.v1.DeleteUserResponse.verify|verify} messages.
              * @param message DeleteUserResponse message or plain object to encode
@@ -15760,6 +15844,9 @@ export namespace raft {
 
             /** Properties of a DeleteUserResponse. */
             interface $Properties {
+
+                /** DeleteUserResponse isForeign */
+                isForeign?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

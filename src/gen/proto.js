@@ -38182,6 +38182,7 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.ManagedUser.$Properties|null} [user] PutUserRequest user
              * @property {string|null} [password] PutUserRequest password
              * @property {number|null} [previousPasswordUntilSeconds] PutUserRequest previousPasswordUntilSeconds
+             * @property {raft.v1.TenantOwner.$Properties|null} [owner] PutUserRequest owner
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -38238,6 +38239,14 @@ export const raft = $root.raft = (() => {
             PutUserRequest.prototype.previousPasswordUntilSeconds = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * PutUserRequest owner.
+             * @member {raft.v1.TenantOwner.$Properties|null|undefined} owner
+             * @memberof raft.v1.PutUserRequest
+             * @instance
+             */
+            PutUserRequest.prototype.owner = null;
+
+            /**
              * Encodes the specified PutUserRequest message. Does not implicitly {@link raft.v1.PutUserRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.PutUserRequest
@@ -38259,6 +38268,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.password);
                 if (message.previousPasswordUntilSeconds != null && $Object.hasOwnProperty.call(message, "previousPasswordUntilSeconds") && (typeof message.previousPasswordUntilSeconds === "object" ? message.previousPasswordUntilSeconds.low || message.previousPasswordUntilSeconds.high : message.previousPasswordUntilSeconds !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.previousPasswordUntilSeconds);
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
+                    $root.raft.v1.TenantOwner.encode(message.owner, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38327,6 +38338,12 @@ export const raft = $root.raft = (() => {
                                 delete message.previousPasswordUntilSeconds;
                             continue;
                         }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.owner = $root.raft.v1.TenantOwner.decode(reader, reader.size(), $undefined, _depth + 1, message.owner);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -38345,6 +38362,162 @@ export const raft = $root.raft = (() => {
             };
 
             return PutUserRequest;
+        })();
+
+        v1.TenantOwner = (function() {
+
+            /**
+             * Properties of a TenantOwner.
+             * @typedef {Object} raft.v1.TenantOwner.$Properties
+             * @property {string|null} [namespaceUid] TenantOwner namespaceUid
+             * @property {string|null} [clusterNamespaceUid] TenantOwner clusterNamespaceUid
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a TenantOwner.
+             * @memberof raft.v1
+             * @interface ITenantOwner
+             * @augments raft.v1.TenantOwner.$Properties
+             * @deprecated Use raft.v1.TenantOwner.$Properties instead.
+             */
+
+            /**
+             * Shape of a TenantOwner.
+             * @typedef {raft.v1.TenantOwner.$Properties} raft.v1.TenantOwner.$Shape
+             */
+
+            /**
+             * Constructs a new TenantOwner.
+             * @memberof raft.v1
+             * @classdesc Represents a TenantOwner.
+             * @constructor
+             * @param {raft.v1.TenantOwner.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const TenantOwner = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * TenantOwner namespaceUid.
+             * @member {string} namespaceUid
+             * @memberof raft.v1.TenantOwner
+             * @instance
+             */
+            TenantOwner.prototype.namespaceUid = "";
+
+            /**
+             * TenantOwner clusterNamespaceUid.
+             * @member {string} clusterNamespaceUid
+             * @memberof raft.v1.TenantOwner
+             * @instance
+             */
+            TenantOwner.prototype.clusterNamespaceUid = "";
+
+            /**
+             * Encodes the specified TenantOwner message. Does not implicitly {@link raft.v1.TenantOwner.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.TenantOwner
+             * @static
+             * @param {raft.v1.TenantOwner.$Properties} message TenantOwner message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            TenantOwner.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.namespaceUid != null && $Object.hasOwnProperty.call(message, "namespaceUid") && message.namespaceUid !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.namespaceUid);
+                if (message.clusterNamespaceUid != null && $Object.hasOwnProperty.call(message, "clusterNamespaceUid") && message.clusterNamespaceUid !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.clusterNamespaceUid);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a TenantOwner message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.TenantOwner
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.TenantOwner & raft.v1.TenantOwner.$Shape} TenantOwner
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            TenantOwner.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.TenantOwner();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.namespaceUid = value;
+                            else
+                                delete message.namespaceUid;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clusterNamespaceUid = value;
+                            else
+                                delete message.clusterNamespaceUid;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return TenantOwner;
         })();
 
         v1.PutUserResponse = (function() {
@@ -38773,6 +38946,8 @@ export const raft = $root.raft = (() => {
              * Properties of a DeleteUserRequest.
              * @typedef {Object} raft.v1.DeleteUserRequest.$Properties
              * @property {string|null} [name] DeleteUserRequest name
+             * @property {raft.v1.TenantOwner.$Properties|null} [owner] DeleteUserRequest owner
+             * @property {string|null} [keyPrefix] DeleteUserRequest keyPrefix
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -38813,6 +38988,22 @@ export const raft = $root.raft = (() => {
             DeleteUserRequest.prototype.name = "";
 
             /**
+             * DeleteUserRequest owner.
+             * @member {raft.v1.TenantOwner.$Properties|null|undefined} owner
+             * @memberof raft.v1.DeleteUserRequest
+             * @instance
+             */
+            DeleteUserRequest.prototype.owner = null;
+
+            /**
+             * DeleteUserRequest keyPrefix.
+             * @member {string} keyPrefix
+             * @memberof raft.v1.DeleteUserRequest
+             * @instance
+             */
+            DeleteUserRequest.prototype.keyPrefix = "";
+
+            /**
              * Encodes the specified DeleteUserRequest message. Does not implicitly {@link raft.v1.DeleteUserRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.DeleteUserRequest
@@ -38830,6 +39021,10 @@ export const raft = $root.raft = (() => {
                     throw $Error("max depth exceeded");
                 if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
+                    $root.raft.v1.TenantOwner.encode(message.owner, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.keyPrefix != null && $Object.hasOwnProperty.call(message, "keyPrefix") && message.keyPrefix !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.keyPrefix);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38883,6 +39078,21 @@ export const raft = $root.raft = (() => {
                                 delete message.name;
                             continue;
                         }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.owner = $root.raft.v1.TenantOwner.decode(reader, reader.size(), $undefined, _depth + 1, message.owner);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.keyPrefix = value;
+                            else
+                                delete message.keyPrefix;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -38908,6 +39118,7 @@ export const raft = $root.raft = (() => {
             /**
              * Properties of a DeleteUserResponse.
              * @typedef {Object} raft.v1.DeleteUserResponse.$Properties
+             * @property {boolean|null} [isForeign] DeleteUserResponse isForeign
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -38940,6 +39151,14 @@ export const raft = $root.raft = (() => {
             };
 
             /**
+             * DeleteUserResponse isForeign.
+             * @member {boolean} isForeign
+             * @memberof raft.v1.DeleteUserResponse
+             * @instance
+             */
+            DeleteUserResponse.prototype.isForeign = false;
+
+            /**
              * Encodes the specified DeleteUserResponse message. Does not implicitly {@link raft.v1.DeleteUserResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.DeleteUserResponse
@@ -38955,6 +39174,8 @@ export const raft = $root.raft = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
+                if (message.isForeign != null && $Object.hasOwnProperty.call(message, "isForeign") && message.isForeign !== false)
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.isForeign);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38979,7 +39200,7 @@ export const raft = $root.raft = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -38997,7 +39218,19 @@ export const raft = $root.raft = (() => {
                         _end = $undefined;
                         break;
                     }
-                    reader.skipType(tag & 7, _depth, tag);
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isForeign = value;
+                            else
+                                delete message.isForeign;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
                         $util.makeProp(message, "$unknowns", false);
                         (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));

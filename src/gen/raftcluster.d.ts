@@ -892,7 +892,7 @@ export interface SpecFields {
       /** Maximum number of calls per second on each member. */
       readonly callsPerSecond?: number;
     };
-    /** What the owner decides about single tenants, which their RaftUsers cannot override. */
+    /** What the owner decides about single tenants, which their RaftUsers cannot override. An entry grants no access, and also applies to a later tenant with the same namespace and name. */
     readonly tenants?: readonly {
       /** The namespace of the tenant's RaftUser. */
       readonly namespace: string;

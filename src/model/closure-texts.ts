@@ -4,7 +4,8 @@ import { CLOSED_REASONS, type ClosedReason } from "./closure.ts";
 export const CLOSED_REASONS_TRAILER = "raft-closed-reasons";
 
 export const CAUSES: Readonly<Record<ClosedReason, string>> = {
-  foreign: "a restore has brought back the keys of another tenant with this name",
+  foreign:
+    "this tenant may have the keys of another tenant with this name, from a former namespace or a restore",
   fenced: "a mirror has fenced this tenant for a move",
   copying: "this tenant is receiving a copy",
   incomplete: "this tenant may have only a part of a restore or copy",

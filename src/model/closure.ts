@@ -6,7 +6,8 @@ import { integerAt, parseJson, textAt } from "../utils/json.ts";
 import type { CloseKeyspace, Gate, OpenKeyspace } from "./keyspaces.ts";
 
 /**
- * - `foreign`: A restore in place has brought back the keys of another tenant with this name.
+ * - `foreign`: The keys may be those of another tenant with this name, because its namespace was
+ *   created again, or because a restore in place has brought them back.
  * - `fenced`: The clients have moved to another copy.
  * - `copying`: A mirror is filling the keyspace, or `reopen --discard` is emptying it.
  * - `incomplete`: A tenant restore is unfinished, or a backup has only a part of a copy.

@@ -120,6 +120,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     "model/closure-texts.ts",
     "model/format-versions.ts",
     "model/metrics-key.ts",
+    "model/tenant-owner.ts",
     "model/user-ranges.ts",
     "utils",
   ],

@@ -53,7 +53,7 @@ rules:
   - apiGroups: [""]
     resources: [nodes, persistentvolumes]
     verbs: [list]
-  # Their labels decide whether they may create tenants.
+  # Their labels decide whether they may create tenants, and their uids identify those tenants.
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get]

@@ -12,14 +12,22 @@ import {
 } from "../../state-machine/kv/auth/auth-texts.ts";
 import { deletionMarkOf } from "../../state-machine/kv/auth/deletion-marks.ts";
 import { prefixOf } from "../../state-machine/kv/auth/managed-users.ts";
+import { isForeignTo, ownerMarkOf, ownerMarks } from "../../state-machine/kv/auth/owner-marks.ts";
 import { LEASE_NOT_FOUND } from "../../state-machine/kv/commands/etcd-errors.ts";
 import type { ManagedChange } from "../../state-machine/kv/commands/managed-change.ts";
 import type { KvCommand } from "../../state-machine/kv/commands/operations.ts";
 import { prefixBounds, toKeyBounds } from "../../state-machine/kv/rows/key-bounds.ts";
 import { assert } from "../../utils/assert.ts";
 import { CLUSTER } from "../../model/caller.ts";
-import { closureOf, entriesFor, storedClosure, withReason } from "../../model/closure.ts";
+import {
+  closureOf,
+  entriesFor,
+  isClosedFor,
+  storedClosure,
+  withReason,
+} from "../../model/closure.ts";
 import { WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
+import type { TenantOwner } from "../../model/tenant-owner.ts";
 import { passwordIdOf } from "../auth/password-hashes.ts";
 import { Passwords } from "../auth/passwords.ts";
 import { proposeLargeDeletion } from "../kv/large-deletions.ts";
@@ -32,6 +40,7 @@ import type { MetricsIds } from "../tenants/metrics-ids.ts";
 import {
   checkLimits,
   checkManagedUser,
+  checkOwner,
   checkPrefix,
   toManagedUser,
 } from "../tenants/user-messages.ts";
@@ -42,7 +51,7 @@ import {
   restrictingChange,
 } from "../tenants/user-restriction.ts";
 
-/** The most obsolete deletion marks that one call removes. A call adds at most one mark. */
+/** The most obsolete marks of each kind that one call removes. A call adds at most one mark. */
 const REMOVED_MARKS_MAX = 8;
 const REVOKED_AT_ONCE = 256;
 
@@ -78,7 +87,7 @@ export function createManagedUsersService(dependencies: ManagedUsersDependencies
       ),
       unaryMethod(
         MANAGED_USERS.DeleteUser,
-        async ({ name }, context) => await service.change({ type: "deleteUser", name }, context),
+        async (request, context) => await service.delete(request, context),
       ),
       unaryMethod(
         MANAGED_USERS.DeleteTenantData,
@@ -120,14 +129,23 @@ class ManagedUsersService {
       request.previousPasswordUntilSeconds,
       "previous_password_until_seconds",
     );
+    const { access } = declaration;
+    const claim = request.owner && {
+      owner: checkOwner(request.owner),
+      prefix: checkPrefix(access.kind === "tenant" ? access.prefix : "", "user.key_prefix"),
+    };
     const hash = await this.#hashOf({ name, password: request.password }, context);
+    // The tenant is closed before its owner or user changes, so an interrupted call leaks nothing.
+    if (claim && isForeignTo(claim.owner, await this.#read(context), claim.prefix)) {
+      await this.#setReason({ space: claim.prefix, reason: "foreign", holds: true }, context);
+    }
     // Each tenant gets a random secret, which translates the lease ids that the tenant sees to
     // different ids in the store, and back. The secret is below 2^53, so that most stored lease ids
     // fit a JavaScript number and need no bigint.
     const secret = Number(randomBytes(8).readBigUInt64BE() >> 11n);
     const change = { name, declaration, hash, overlapUntilSeconds, secret };
     try {
-      return await this.change({ type: "putUser", ...change }, context);
+      await this.change({ type: "putUser", ...change }, context);
     } catch (error) {
       throw isRefusal(error, USER_EXISTS.message)
         ? new RpcError(
@@ -135,6 +153,54 @@ class ManagedUsersService {
             `a user ${name} was created with etcd's API: choose another name, or delete it with etcdctl user delete`,
           )
         : error;
+    }
+    if (claim) {
+      await this.#bind(claim, context);
+    }
+    return {};
+  }
+
+  async delete(
+    { name, owner, keyPrefix }: raft.v1.DeleteUserRequest,
+    context: RpcContext,
+  ): Promise<raft.v1.DeleteUserResponse.$Shape> {
+    const claim = owner && {
+      owner: checkOwner(owner),
+      prefix: checkPrefix(keyPrefix, "key_prefix"),
+    };
+    const state = await this.#read(context);
+    const isForeign =
+      isClosedFor(state.gateOf(keyPrefix), "foreign") ||
+      (claim ? isForeignTo(claim.owner, state, keyPrefix) : false);
+    // Without its user, a tenant that has no owner yet would be foreign to its own namespace.
+    if (claim && !isForeign) {
+      await this.#bind(claim, context);
+    }
+    await this.change({ type: "deleteUser", name }, context);
+    return { isForeign };
+  }
+
+  /**
+   * Replaces a tenant's owner. A cluster that can take no further role, because it is full or a
+   * standby, keeps working without the mark, and the operator's next call tries again.
+   */
+  async #bind(
+    { prefix, owner }: { readonly prefix: string; readonly owner: TenantOwner },
+    context: RpcContext,
+  ): Promise<void> {
+    const state = await this.#read(context);
+    if (!state.tenants.has(prefix)) {
+      return;
+    }
+    const name = ownerMarkOf(state, prefix, owner);
+    const earlier = (ownerMarks(state).get(prefix) ?? []).filter(({ role }) => role !== name);
+    for (const change of [
+      { type: "roleAdd", name } as const,
+      ...earlier.map(({ role }) => ({ type: "roleDelete", name: role }) as const),
+    ]) {
+      if (state.after(change) instanceof AuthState) {
+        await this.#changeMark(change, context);
+      }
     }
   }
 
@@ -165,17 +231,33 @@ class ManagedUsersService {
 
   async suspend(request: raft.v1.SuspendTenantRequest, context: RpcContext): Promise<object> {
     const space = checkPrefix(request.keyPrefix, "key_prefix");
+    await this.#setReason({ space, reason: "suspended", holds: request.isSuspended }, context);
+    return {};
+  }
+
+  /** Adds or ends one of the reasons for which the cluster's owner keeps a tenant closed. */
+  async #setReason(
+    {
+      space,
+      reason,
+      holds,
+    }: {
+      readonly space: string;
+      readonly reason: "foreign" | "suspended";
+      readonly holds: boolean;
+    },
+    context: RpcContext,
+  ): Promise<void> {
     const gate = (await this.#read(context)).gateOf(space);
     const present = closureOf(gate);
-    const wanted = withReason(present, "suspended", request.isSuspended);
+    const wanted = withReason(present, reason, holds);
     const isStored = storedClosure(wanted).state === gate.state;
-    if (present.reasons.includes("suspended") === request.isSuspended && isStored) {
-      return {};
+    if (present.reasons.includes(reason) === holds && isStored) {
+      return;
     }
-    // A suspension ends no copy, so it takes one entry, and only a copy has steps.
+    // These reasons end no copy, so each takes one entry, and only a copy has steps.
     const [entry] = entriesFor({ ...gate, space, step: 0 }, wanted);
     await this.#propose(entry, context);
-    return {};
   }
 
   async deleteData(prefix: string, context: RpcContext): Promise<object> {
@@ -206,13 +288,17 @@ class ManagedUsersService {
     }
     await this.#revokeAbandonedLeases(context);
     const { auth } = runningKv(this.#dependencies.access).machine;
-    for (const name of auth.obsoleteDeletionMarks(REMOVED_MARKS_MAX)) {
+    const ownerless = [...ownerMarks(auth.state)]
+      .flatMap(([one, marks]) => (auth.state.tenants.has(one) ? [] : marks))
+      .slice(0, REMOVED_MARKS_MAX)
+      .map(({ role }) => role);
+    for (const name of [...ownerless, ...auth.obsoleteDeletionMarks(REMOVED_MARKS_MAX)]) {
       await this.#changeMark({ type: "roleDelete", name }, context);
     }
     return {};
   }
 
-  /** Adds or removes the mark of a deleted tenant, unless another call has already done so. */
+  /** Adds or removes a tenant's mark, unless another call has already done so. */
   async #changeMark(
     change: { readonly type: "roleAdd" | "roleDelete"; readonly name: string },
     context: RpcContext,

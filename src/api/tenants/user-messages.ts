@@ -1,6 +1,7 @@
 import { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { checkInteger } from "../../grpc/rpc.ts";
+import type { TenantOwner } from "../../model/tenant-owner.ts";
 import type { UserRange as Range } from "../../model/user-ranges.ts";
 import { fromByteString, toByteString } from "../../state-machine/bytes.ts";
 import { ITEM_PARTS_MAX, ROOT } from "../../state-machine/kv/auth/auth-state.ts";
@@ -75,6 +76,22 @@ export function checkPrefix(prefix: string, field: string): string {
     );
   }
   return prefix;
+}
+
+/** @throws RpcError INVALID_ARGUMENT that names the field. */
+export function checkOwner(owner: raft.v1.TenantOwner.$Properties): TenantOwner {
+  const checkUid = (uid: string, field: string): string => {
+    if (!/^[\da-z-]{1,64}$/i.test(uid)) {
+      throw invalid(
+        `owner.${field} must be 1 to 64 letters, digits and hyphens, found ${quoted(uid)}`,
+      );
+    }
+    return uid;
+  };
+  return {
+    namespaceUid: checkUid(owner.namespaceUid ?? "", "namespace_uid"),
+    clusterNamespaceUid: checkUid(owner.clusterNamespaceUid ?? "", "cluster_namespace_uid"),
+  };
 }
 
 export function toManagedUser(name: string, declaration: Declaration): raft.v1.ManagedUser.$Shape {

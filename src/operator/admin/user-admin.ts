@@ -1,5 +1,6 @@
 import type { ClosedReason } from "../../model/closure.ts";
 import { reportedReasons } from "../../model/closure-texts.ts";
+import type { TenantOwner } from "../../model/tenant-owner.ts";
 import type { UserRange } from "../../model/user-ranges.ts";
 import { MANAGED_USERS } from "../../gen/methods.ts";
 import { raft } from "../../gen/proto.js";
@@ -33,6 +34,8 @@ export interface ManagedUser {
    * tries to change the user directly, the node refuses and suggests this command in the error.
    */
   readonly command: string;
+  /** The namespace to which a tenant belongs. Local clusters have no such owners. */
+  readonly owner?: TenantOwner;
 }
 
 /** A tenant whose data a cluster holds. */
@@ -92,6 +95,13 @@ export interface UserRestriction {
   readonly ranges?: readonly UserRange[];
 }
 
+export interface DeleteUserOptions extends AdminCallOptions {
+  /** The prefix of the user's tenant. */
+  readonly keyPrefix?: string | null;
+  /** The namespace on whose behalf a tenant's user is deleted. */
+  readonly owner?: TenantOwner | undefined;
+}
+
 export interface ReadUserOptions extends AdminCallOptions {
   /** The password to compare for `login.hasPassword`. */
   readonly password?: string;
@@ -126,8 +136,15 @@ export interface UserAdmin {
     wish: { readonly keyPrefix: string; readonly isSuspended: boolean },
     options: AdminCallOptions,
   ): Promise<void>;
-  /** Deletes a managed user. A user of the same name that clients have created is left alone. */
-  deleteUser(target: AdminTarget, name: string, options: AdminCallOptions): Promise<void>;
+  /**
+   * Deletes a managed user. A user of the same name that clients have created is left alone.
+   * `isForeign` is true if the keys at `keyPrefix` may be those of another namespace.
+   */
+  deleteUser(
+    target: AdminTarget,
+    name: string,
+    options: DeleteUserOptions,
+  ): Promise<{ readonly isForeign: boolean }>;
   /**
    * Deletes all keys of a tenant (a user with its own keyspace) after the user has been deleted.
    */
@@ -252,7 +269,7 @@ export class UserAdminClient implements UserAdmin {
     { user, previousUntilMs }: Parameters<UserAdmin["putUser"]>[1],
     options: AdminCallOptions,
   ): Promise<void> {
-    const { access, ranges, password, validFromMs, isLocked = false, ...same } = user;
+    const { access, ranges, password, validFromMs, isLocked = false, owner = null, ...same } = user;
     const validFromSeconds = Math.floor(validFromMs / 1000);
     const request = {
       user: {
@@ -263,6 +280,7 @@ export class UserAdminClient implements UserAdmin {
         certificatesNotBeforeSeconds: validFromSeconds,
         revocation: String(validFromSeconds),
       },
+      owner,
       password: password ?? "",
       previousPasswordUntilSeconds: Math.floor(previousUntilMs / 1000),
     };
@@ -286,8 +304,14 @@ export class UserAdminClient implements UserAdmin {
     await this.#call(target, MANAGED_USERS.SuspendTenant, wish, options);
   }
 
-  async deleteUser(target: AdminTarget, name: string, options: AdminCallOptions): Promise<void> {
-    await this.#call(target, MANAGED_USERS.DeleteUser, { name }, options);
+  async deleteUser(
+    target: AdminTarget,
+    name: string,
+    { keyPrefix = null, owner, ...options }: DeleteUserOptions,
+  ): Promise<{ readonly isForeign: boolean }> {
+    const request = { name, keyPrefix, owner: owner ?? null };
+    const { isForeign } = await this.#call(target, MANAGED_USERS.DeleteUser, request, options);
+    return { isForeign };
   }
 
   async deleteKeys(

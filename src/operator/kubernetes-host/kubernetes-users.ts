@@ -18,6 +18,7 @@ import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { textIn } from "../kube-runtime/secret-text.ts";
 import { editCommand } from "../users/managed-user.ts";
 import {
+  clusterKeyOf,
   isGuest,
   type RaftUser,
   type RaftUserStatus,
@@ -93,16 +94,16 @@ export class KubernetesUsers implements UserHost {
       name === undefined
         ? null
         : await this.#client.get({ kind: SECRETS, namespace, name }, signal);
-    const [secret, passwordSecret, namespaceLabels] = await Promise.all([
+    const [secret, passwordSecret, namespaces] = await Promise.all([
       read(secretNameOf(user)),
       read(user.spec.authentication.passwordSecretName),
-      isGuest(user) ? readLabels(this.#client, namespace, signal) : null,
+      readNamespaces(this.#client, user, signal),
     ]);
     return {
       user,
       secret: secret && this.#describe(user, secret),
       chosenPassword: passwordSecret && textIn(passwordSecret, "password"),
-      namespaceLabels,
+      ...namespaces,
       secretPlace: `the Secret ${secretNameOf(user)}`,
       changeCommand: editCommand(user.metadata),
       invocation: "kubectl raft",
@@ -192,17 +193,33 @@ export class KubernetesUsers implements UserHost {
   }
 }
 
-async function readLabels(
+/**
+ * Reads the labels that admit a user from another namespace, and the uids that identify a tenant.
+ * A user from another namespace is not admitted unless both can be read.
+ */
+async function readNamespaces(
   client: KubeClient,
-  name: string,
+  user: RaftUser,
   signal: AbortSignal,
-): Promise<UserObservation["namespaceLabels"]> {
+): Promise<Pick<UserObservation, "namespaceLabels" | "owner">> {
+  const isTenant = user.spec.access === "Tenant";
+  if (!isTenant && !isGuest(user)) {
+    return { namespaceLabels: null };
+  }
   try {
-    const found = await client.get({ kind: NAMESPACES, namespace: null, name }, signal);
-    return found?.metadata.labels ?? {};
+    const names = new Set([user.metadata.namespace, clusterKeyOf(user).namespace]);
+    const [own, ofCluster = own] = await Promise.all(
+      [...names].map((name) => client.get({ kind: NAMESPACES, namespace: null, name }, signal)),
+    );
+    const namespaceLabels = isGuest(user) ? (own?.metadata.labels ?? {}) : null;
+    if (!isTenant || !own || !ofCluster) {
+      return { namespaceLabels };
+    }
+    const owner = { namespaceUid: own.metadata.uid, clusterNamespaceUid: ofCluster.metadata.uid };
+    return { namespaceLabels, owner };
   } catch (error) {
     if (error instanceof HostError && error.code === "FORBIDDEN") {
-      return error.message;
+      return { namespaceLabels: isGuest(user) ? error.message : null };
     }
     throw error;
   }

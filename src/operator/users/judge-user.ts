@@ -132,7 +132,9 @@ export function whyNotAllowed({
     return null;
   }
   if (typeof namespaceLabels === "string") {
-    return notAllowed(`the operator cannot read the labels of this namespace: ${namespaceLabels}`);
+    return notAllowed(
+      `the operator cannot read this namespace or the cluster's: ${namespaceLabels}`,
+    );
   }
   const selector = spec.auth?.namespaceSelector;
   return selector !== undefined && matchesLabels(namespaceLabels, selector)

@@ -176,7 +176,11 @@ function planRecorded(
       : planWithdrawal(facts, obstacle, nowMs);
   }
   const { cluster } = observation;
-  const managed = managedUserOf(user, { cluster, record, password, command: facts.changeCommand });
+  const { changeCommand: command, owner } = facts;
+  const managed = {
+    ...managedUserOf(user, { cluster, record, password, command }),
+    ...(owner && { owner }),
+  };
   // A cap may have come and gone since the user was sent.
   return isDeepStrictEqual(stored.declared?.limits, managed.limits) && context.wasPut(managed)
     ? planSecret(facts, wanted)

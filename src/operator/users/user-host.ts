@@ -1,3 +1,4 @@
+import type { TenantOwner } from "../../model/tenant-owner.ts";
 import type { ClusterEvent } from "../crd/api-types.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import type { Look } from "../facts/look.ts";
@@ -32,6 +33,8 @@ export interface UserObservation {
    * cannot be read. Null if the user needs no admission.
    */
   readonly namespaceLabels: Readonly<Record<string, string>> | string | null;
+  /** The uids that identify a tenant's namespace. It is absent if the host has or shows none. */
+  readonly owner?: TenantOwner;
   /** Completes the sentence "the credentials are in". */
   readonly secretPlace: string;
   /** The command that a client is told to use if it tries to change this user. */

@@ -11,6 +11,7 @@ import { type AdminApi, AdminError } from "../admin/admin-client.ts";
 import type { UserOutcome } from "../facts/restore-host.ts";
 import type { ManagedUser } from "../admin/user-admin.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
+import { assignedPods, leaderOf } from "../members/identity.ts";
 import { usersEpoch } from "./managed-user.ts";
 import { certificateLifeMs, createPassword, issueCertificate } from "./credentials.ts";
 import { refusalOf, type UserVerdict, whyClosed, withNote } from "./judge-user.ts";
@@ -258,7 +259,7 @@ export class UserReconciler implements Reconciler {
         return await host.writeSecret(facts, buildUserSecret(source, login), signal);
       }
       case "remove":
-        await this.#remove(user, step, signal);
+        await this.#remove(facts, step, signal);
         return await this.#act(facts, { kind: "release", problem: null }, signal);
       case "release": {
         if (step.problem !== null) {
@@ -322,18 +323,22 @@ export class UserReconciler implements Reconciler {
   }
 
   async #remove(
-    user: RaftUser,
+    { user, owner }: UserFacts,
     { target, keyPrefix }: Extract<UserStep, { kind: "remove" }>,
     signal: AbortSignal,
   ): Promise<void> {
     const { host, users } = this.#dependencies;
     const options = { deadlineMs: CALL_DEADLINE_MS, signal };
-    await users.deleteUser(target, userNameOf(user), options);
-    if (keyPrefix !== null) {
+    const prefix = keyPrefixOf(user);
+    const claim = { ...options, keyPrefix: prefix, owner };
+    const { isForeign } = await users.deleteUser(target, userNameOf(user), claim);
+    // A team must not be able to delete the keys of a former namespace with the same name.
+    const isKept = keyPrefix === null || isForeign;
+    if (!isKept) {
       await users.deleteKeys(target, keyPrefix, options);
     }
-    const prefix = keyPrefixOf(user);
-    const keys = keyPrefix === null ? `; its keys stay below ${prefix}` : " and its keys";
+    const why = isForeign ? ", because they may be another team's" : "";
+    const keys = isKept ? `; its keys stay below ${prefix}${why}` : " and its keys";
     const message = `deleted the user ${userNameOf(user)}${prefix === null ? "" : keys}`;
     host.recordEvent(user, normalEvent("UserDeleted", message));
   }
@@ -388,10 +393,11 @@ function reportRefusal(error: unknown): Report {
 
 /**
  * Returns a hash by which the operator recognizes that it has already sent this user definition to
- * the cluster.
+ * the cluster. A leader of a newer release gets it again, because it may store more of it.
  */
 function digestOf({ cluster }: UserFacts, user: ManagedUser): string {
-  const id = cluster.kind === "found" ? usersEpoch(cluster.observation.cluster) : null;
+  const seen = cluster.kind === "found" ? cluster.observation : null;
+  const id = seen && [usersEpoch(seen.cluster), leaderOf(assignedPods(seen))?.node.version];
   return createHash("sha256")
     .update(JSON.stringify([id, user]))
     .digest("hex");

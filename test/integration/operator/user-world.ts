@@ -338,7 +338,8 @@ export class UserWorld {
         this.isOlder
           ? this.#callUnknownMethod()
           : real.suspendTenant(this.#target(target), wish, PATIENT),
-      deleteUser: (target, name) => real.deleteUser(this.#target(target), name, PATIENT),
+      deleteUser: (target, name, options) =>
+        real.deleteUser(this.#target(target), name, { ...options, ...PATIENT }),
       deleteKeys: (target, prefix) => real.deleteKeys(this.#target(target), prefix, PATIENT),
     };
   }

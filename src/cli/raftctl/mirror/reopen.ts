@@ -90,7 +90,7 @@ async function checkAbandoned(
 
 function warningOf(reason: ClosedReason, { gate }: KeyspaceFacts): string {
   if (reason === "foreign") {
-    return "WARNING: A restore has brought back the keys of another tenant with this name, and the present tenant will be able to read them. If they are another team's, and you have not replaced them since, delete them with --discard.";
+    return "WARNING: The keys may be those of another tenant with this name, from a former namespace or a restore, and the present tenant will be able to read them. If they are another team's, and you have not replaced them since, delete them with --discard, and review this name's entry in spec.auth.tenants.";
   }
   if (reason === "incomplete") {
     return "WARNING: An interrupted restore has left a mix of old and restored keys. Repeat it, or undo it with tenant restore --cancel, unless neither is possible.";

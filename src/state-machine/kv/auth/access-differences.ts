@@ -2,8 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type ClosedReason, isClosedFor, isOpen } from "../../../model/closure.ts";
 import { someNames } from "../../../utils/some-names.ts";
 import { type AuthState, type User } from "./auth-state.ts";
-import { isDeletionMark } from "./deletion-marks.ts";
-import { type AccessSources, isBackupNewer } from "./restored-access.ts";
+import { type AccessSources, isBackupNewer, isMark } from "./restored-access.ts";
 
 /** The sentences go into the status of a resource, so each one shortens and counts its names. */
 const NAMES_MAX = 10;
@@ -104,7 +103,6 @@ function compareUsers(
 
 function otherRoles(one: AuthState, other: AuthState): readonly string[] {
   return [...new Set([...one.roles.keys(), ...other.roles.keys()])].filter(
-    (name) =>
-      !isDeletionMark(name) && !isDeepStrictEqual(one.roles.get(name), other.roles.get(name)),
+    (name) => !isMark(name) && !isDeepStrictEqual(one.roles.get(name), other.roles.get(name)),
   );
 }

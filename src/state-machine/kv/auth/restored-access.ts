@@ -15,6 +15,7 @@ import { NO_LIMITS } from "../commands/managed-change.ts";
 import { AuthState, ROOT, withoutCredentials } from "./auth-state.ts";
 import { isDeletionMark } from "./deletion-marks.ts";
 import { prefixOf } from "./managed-users.ts";
+import { isForeignTo, ownerMarkIn, ownerMarks, ownersOf } from "./owner-marks.ts";
 import { identityOf } from "./tenants.ts";
 
 export interface AccessChoices {
@@ -63,9 +64,15 @@ export function restoredAccess(sources: AccessSources): AuthState {
     ...managed.map(([name, user]) => [name, isCurrent ? user : withoutCredentials(user)] as const),
   ]);
   const roles = new Map([
-    ...[...unmanaged.roles].filter(([name]) => !isDeletionMark(name)),
+    ...[...unmanaged.roles].filter(([name]) => !isMark(name)),
     // These roles protect the history of deleted tenants, so they belong to the data.
     ...[...saved.roles].filter(([name]) => isDeletionMark(name)),
+    // A tenant keeps its present owner, and is closed if the backup has the keys of another one.
+    ...[...tenants.keys()].flatMap((prefix) => {
+      const source = [newest, saved].find((one) => one.tenants.has(prefix)) ?? present;
+      const marks = ownerMarks(source).get(prefix) ?? [];
+      return marks.map(({ role }) => [role, { permissions: [] }] as const);
+    }),
   ]);
   // Without root, nobody could administer the users of a cluster that requires a login.
   const root = newest.users.get(ROOT);
@@ -79,9 +86,7 @@ export function restoredAccess(sources: AccessSources): AuthState {
   }
   const keyspaces = [WHOLE_KEYSPACE, ...tenants.keys()].filter(
     (keyspace) =>
-      saved.gates.has(keyspace) ||
-      present.gates.has(keyspace) ||
-      hasOtherIdentity(keyspace, sources),
+      saved.gates.has(keyspace) || present.gates.has(keyspace) || hasOtherKeys(keyspace, sources),
   );
   // A login is valid only if the auth revision has reached that of its user's last change.
   const revision = Math.max(saved.settings.revision, present.settings.revision);
@@ -118,6 +123,21 @@ function hasOtherIdentity(prefix: string, { saved, present }: AccessSources): bo
   return then !== undefined && now !== undefined && then !== now;
 }
 
+/** Returns true if a tenant's keys in the backup may be another team's. */
+function hasOtherKeys(prefix: string, sources: AccessSources): boolean {
+  const { saved, present } = sources;
+  return (
+    hasOtherIdentity(prefix, sources) ||
+    (!isBackupNewer(sources) &&
+      ownersOf(present, prefix).some((owner) => isForeignTo(owner, saved, prefix)))
+  );
+}
+
+/** Returns true for the roles in which the members keep their own records about tenants. */
+export function isMark(role: string): boolean {
+  return isDeletionMark(role) || ownerMarkIn(role) !== null;
+}
+
 /** Returns true if the member knows nothing newer about a keyspace than the backup does. */
 function isGateFromBackup(keyspace: string, sources: AccessSources): boolean {
   const { saved, present, isCurrent, isOwnBackup } = sources;
@@ -145,7 +165,7 @@ function restoredGate(keyspace: string, sources: AccessSources): Gate {
   const now = closureOf(present);
   // A mirror that is still copying compares the keys again, and so completes them.
   const isIncomplete = saved.state === "target" && !now.reasons.includes("copying");
-  const isForeign = hasOtherIdentity(keyspace, sources) || isClosedFor(saved, "foreign");
+  const isForeign = hasOtherKeys(keyspace, sources) || isClosedFor(saved, "foreign");
   const secret = sources.saved.tenants.get(keyspace)?.secret;
   const keepsSecret =
     secret === undefined || secret === sources.present.tenants.get(keyspace)?.secret;

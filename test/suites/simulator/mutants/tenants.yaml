@@ -35,7 +35,7 @@ mutants:
     edits:
       - file: src/state-machine/kv/auth/restored-access.ts
         before: |-
-          const isForeign = hasOtherIdentity(keyspace, sources) ||
+          const isForeign = hasOtherKeys(keyspace, sources) ||
         after: |-
           const isForeign =
   - name: restored-source-is-a-stranger

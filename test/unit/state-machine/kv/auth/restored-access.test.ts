@@ -10,6 +10,7 @@ import { isBeingRestored } from "../../../../../src/model/restore-gate.ts";
 import { accessDifferences } from "../../../../../src/state-machine/kv/auth/access-differences.ts";
 import { authFromText, authToText } from "../../../../../src/state-machine/kv/auth/auth-rows.ts";
 import { AuthState } from "../../../../../src/state-machine/kv/auth/auth-state.ts";
+import { ownerMarkOf, ownersOf } from "../../../../../src/state-machine/kv/auth/owner-marks.ts";
 import {
   type AccessChoices,
   accessVersionOf,
@@ -290,4 +291,42 @@ it("gives each state of a cluster another version, and the format that its rows 
 
   expect(new Set([...states, allowed].map(accessVersionOf)).size).toBe(5);
   expect(states.map(formatVersionOfAccess)).toEqual([1, 11, 13, 15]);
+});
+
+describe("the owner of a restored tenant", () => {
+  const owned = (namespaceUid: string, clusterNamespaceUid = "here", state = SAVED): AuthState =>
+    after(state, {
+      type: "roleAdd",
+      name: ownerMarkOf(state, BLUE, { namespaceUid, clusterNamespaceUid }),
+    });
+  const retained = after(SAVED, { type: "deleteUser", name: "blue" });
+
+  it.each([
+    ["the same namespace", owned("new"), []],
+    ["a former namespace", owned("former"), ["foreign"]],
+    ["another Kubernetes cluster", owned("former", "there"), []],
+    ["a live tenant without an owner", SAVED, []],
+    ["a retained tenant without an owner", retained, ["foreign"]],
+  ])("stays the present one with a backup of %s", (_name, saved, reasons) => {
+    for (const usersFromBackup of [false, true]) {
+      const { state, said } = restore(saved, owned("new"), { usersFromBackup });
+
+      expect(reasonsOf(state)).toEqual(reasons);
+      expect(ownersOf(state, BLUE)).toMatchObject([{ namespaceUid: "new" }]);
+      expect(said).not.toContain("tenant-owner");
+    }
+  });
+
+  it("comes from the backup if the tenant was deleted since", () => {
+    const { state } = restore(owned("former"), AuthState.EMPTY);
+
+    expect(ownersOf(state, BLUE)).toMatchObject([{ namespaceUid: "former" }]);
+  });
+
+  it("is not that of an earlier tenant with the same prefix", () => {
+    const emptied = owned("former", "here", retained).withoutTenant(BLUE);
+    assert(emptied instanceof AuthState);
+
+    expect(ownersOf(after(emptied, tenant("blue", 2)), BLUE)).toEqual([]);
+  });
 });
