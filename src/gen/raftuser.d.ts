@@ -10,7 +10,7 @@ export interface RaftUserSpec {
   readonly access: "Tenant" | "Root" | "Ranges";
   /** The keys that a user with `access` Ranges may use. */
   readonly ranges?: readonly {
-    /** Selects all keys that begin with this prefix. An empty prefix selects all keys. */
+    /** Selects all keys that begin with this prefix. An empty prefix selects all keys that belong to no tenant. */
     readonly prefix?: string;
     /** A single key or, together with `end`, the first key of a range. */
     readonly key?: string;

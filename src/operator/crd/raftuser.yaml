@@ -137,7 +137,7 @@ spec:
                         message: "end needs a key that comes before it"
                     properties:
                       prefix:
-                        description: Selects all keys that begin with this prefix. An empty prefix selects all keys.
+                        description: Selects all keys that begin with this prefix. An empty prefix selects all keys that belong to no tenant.
                         type: string
                         maxLength: 1024
                       key:

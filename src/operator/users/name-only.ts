@@ -14,7 +14,12 @@ import { reportedRevocations } from "../facts/member-certificates.ts";
 import { runsCustomMachine } from "../members/machine-kind.ts";
 import { ownSecret } from "./credentials.ts";
 import type { ReachedFacts, UserVerdict } from "./judge-user.ts";
-import { type CredentialsRecord, type RaftUser, userNameOf } from "./raft-user.ts";
+import {
+  type CredentialsRecord,
+  type RaftUser,
+  type RaftUserSpec,
+  userNameOf,
+} from "./raft-user.ts";
 import type { UserFacts } from "./user-facts.ts";
 import { recordIn } from "./user-secret.ts";
 import type { UserStep } from "./user-step.ts";
@@ -23,22 +28,24 @@ export function isNameOnly({ cluster }: Pick<UserFacts, "cluster">): boolean {
   return cluster.kind === "found" && runsCustomMachine(cluster.observation);
 }
 
-/** Refuses a RaftUser that promises a password or a restriction which nothing would enforce. */
-export function whyMoreThanName({ user, cluster }: UserFacts): UserVerdict | null {
-  const { authentication, ranges = [], limits } = user.spec;
-  const isName =
+export const NAME_ONLY_ADVICE =
+  'use a certificate, access: Ranges and ranges: [{prefix: ""}], without limits';
+
+/** Whether a RaftUser promises no password and no restriction, which nothing would enforce. */
+export function asksOnlyForName({ authentication, ranges = [], limits }: RaftUserSpec): boolean {
+  return (
     authentication.type === "Certificate" &&
     limits === undefined &&
-    ranges.some(({ prefix, permission }) => prefix === "" && permission === "ReadWrite");
-  if (isName || cluster.kind !== "found" || !isNameOnly({ cluster })) {
+    ranges.some(({ prefix, permission }) => prefix === "" && permission === "ReadWrite")
+  );
+}
+
+export function whyMoreThanName({ user, cluster }: UserFacts): UserVerdict | null {
+  if (cluster.kind !== "found" || !isNameOnly({ cluster }) || asksOnlyForName(user.spec)) {
     return null;
   }
-  const why = onlyForKeys(
-    cluster.observation.cluster,
-    "tenants, roots, ranges, limits and passwords",
-  );
-  const advice = 'use a certificate, access: Ranges and ranges: [{prefix: ""}]';
-  return { reason: "NotSupported", message: `${why}: ${advice}` };
+  const why = onlyForKeys(cluster.observation.cluster, "this kind of RaftUser");
+  return { reason: "NotSupported", message: `${why}: ${NAME_ONLY_ADVICE}` };
 }
 
 /** Describes the user by the only thing that the members know of it, which is its revocation. */

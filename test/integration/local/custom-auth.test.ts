@@ -90,7 +90,7 @@ it("a RaftUser is a name, whose certificates a new generation and a deletion rev
 apiVersion: raft.crabmq.io/v1alpha1
 kind: RaftUser
 metadata: {name: app}
-spec: {clusterName: demo, access: Ranges, ranges: [{prefix: ""}], authentication: {generation: ${generation}}}
+spec: {clusterName: it, access: Ranges, ranges: [{prefix: ""}], authentication: {generation: ${generation}}}
 `;
     await writeFile(raftctl.manifest, generation === null ? cluster : `${cluster}${user}`);
     await up();

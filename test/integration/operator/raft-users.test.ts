@@ -400,7 +400,9 @@ describe("a RaftUser", () => {
 
     expect(keys.filter((_, at) => answers[at] === "OK")).toEqual(["ä/1", "c", "e"]);
     await expect(client.keys()).rejects.toThrow("permission denied");
-    await world.change("default/ranges", { ranges: [{ prefix: "", permission: "Read" }] });
+    // The node is shared, so it has tenants, which the empty prefix leaves out.
+    const all = ["", "tenants/"].map((prefix) => ({ prefix, permission: "Read" }));
+    await world.change("default/ranges", { ranges: all });
     expect(await client.keys()).toContain("e");
     expect(await client.put("e")).toContain("permission denied");
   });

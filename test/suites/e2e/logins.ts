@@ -1,4 +1,9 @@
-import { TOKEN_KEY, tlsSecretName, tokenSecretName } from "../../../src/operator/crd/names.ts";
+import {
+  appUserName,
+  TOKEN_KEY,
+  tlsSecretName,
+  tokenSecretName,
+} from "../../../src/operator/crd/names.ts";
 import { decodeSecret, SecretClient, type SecretTexts } from "../../support/secret-client.ts";
 import type { ClusterRef } from "./clients.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
@@ -18,7 +23,7 @@ export const ANONYMOUS: LoginChoice = { secretName: null };
 
 /** Returns the name of the RaftUser that a new cluster gets, which is also that of its Secret. */
 export function appName({ name }: ClusterRef): string {
-  return `${name}-app`;
+  return appUserName(name);
 }
 
 /** Returns the content of the chosen Secret, which is empty for an anonymous client. */

@@ -12,6 +12,8 @@ import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import type { DeclaredUser } from "./manifest-users.ts";
 import { passwordFile, readChosenPassword } from "../../../operator/local-host/user-files.ts";
+import { hasUsers, refusesClientTls } from "../../../operator/crd/access.ts";
+import { asksOnlyForName, NAME_ONLY_ADVICE } from "../../../operator/users/name-only.ts";
 
 interface Target {
   readonly folder: string;
@@ -64,11 +66,11 @@ async function problemsOf(
       ...whyNotMeetingChangeRules({ type: "object", properties: { spec: SPEC_SCHEMA } }, change),
     );
   }
-  const { auth, tls } = cluster.spec;
-  if (!runsKeys) {
+  const mode = cluster.spec.auth?.mode ?? cluster.status?.auth?.mode;
+  if (!runsKeys && !asksOnlyForName(spec)) {
     refuse(
       "spec.clusterName",
-      `must name a key-value store, found ${spec.clusterName}, whose --state-machine has no users`,
+      `must name a key-value store, found ${spec.clusterName}, whose --state-machine only knows names: ${NAME_ONLY_ADVICE}`,
     );
   }
   if (spec.ranges?.length === 0) {
@@ -81,16 +83,17 @@ async function problemsOf(
     );
   }
   // As on Kubernetes, a cluster may change to Allow once its tenants have their credentials.
-  const mayStay = auth?.mode === "Allow" && before?.status?.secretName !== undefined;
-  if (spec.access === "Tenant" && auth?.mode !== "Require" && !mayStay) {
+  const mayStay = mode === "Allow" && before?.status?.secretName !== undefined;
+  if (spec.access === "Tenant" && mode !== "Require" && !mayStay) {
     refuse(
       "spec.access",
-      `Tenant needs spec.auth.mode Require in the RaftCluster, found ${auth?.mode ?? "none"}`,
+      `Tenant needs spec.auth.mode Require in the RaftCluster, found ${mode ?? "none"}`,
     );
   }
   const { type, passwordSecretName } = spec.authentication;
-  const hasTls = (tls ?? cluster.status?.tls) !== undefined && tls?.client?.mode !== "Off";
-  if (type === "Certificate" && (auth === undefined || !hasTls)) {
+  const hasTls =
+    (cluster.spec.tls ?? cluster.status?.tls) !== undefined && !refusesClientTls(cluster);
+  if (type === "Certificate" && (!hasUsers(cluster) || !hasTls)) {
     refuse(
       "spec.authentication.type",
       "Certificate, the default, needs spec.auth and TLS for clients in the RaftCluster, such as tls: {client: {mode: Require}}: add them, or use the type Password",
