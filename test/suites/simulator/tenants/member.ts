@@ -60,7 +60,8 @@ export class Member {
         propose: async (data) => ({ result: await this.#apply(data), index: kv.index, term: 1 }),
       },
     });
-    const control = { status: () => ({ spareBytes: null, earlierClusterIds }) };
+    const tls = { policy: { client: "Allow", clientCertificates: "None" } };
+    const control = { status: () => ({ spareBytes: null, earlierClusterIds, tls }) };
     const environment = { ...access, control, requestBytesMax: REQUEST_BYTES_MAX };
     this.#services = [
       spaces.create(environment as unknown as Parameters<typeof spaces.create>[0]),
