@@ -8,6 +8,7 @@ import { RAFT_USERS } from "../kube-runtime/kube-kinds.ts";
 import type { ObjectRef } from "../kube-runtime/kube-object.ts";
 import { type RaftUser, toRaftUser } from "../users/raft-user.ts";
 import { isOurs } from "./owned-objects.ts";
+import { setFinalizer } from "../kube-runtime/finalizer.ts";
 
 /** The reasons of a RaftUser's condition Ready that do not end without its owner. */
 const LASTING = new Set(["SecretTaken", "NameTaken", "NoCertificates", "NotSupported", "Refused"]);
@@ -53,21 +54,34 @@ export class AppUser {
     return { name: user.metadata.name, problem };
   }
 
-  async delete(cluster: RaftCluster, signal: AbortSignal): Promise<void> {
-    const { uid } = (await this.#read(cluster, signal))?.metadata ?? {};
-    if (uid !== undefined) {
+  /**
+   * Deletes the user with its cluster, unless the volumes stay. A user that stays loses its
+   * finalizer, which would block the deletion of the namespace once the operator is uninstalled.
+   */
+  async release(
+    cluster: RaftCluster,
+    { isKept }: { readonly isKept: boolean },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const object = await this.#read(cluster, signal);
+    if (object === null) {
+      return;
+    }
+    await setFinalizer(this.#client, { kind: RAFT_USERS, object, isHeld: false }, signal);
+    if (!isKept) {
+      const { uid } = object.metadata;
       await this.#client.delete(refOf(cluster), { uid, propagation: "Background" }, signal);
     }
   }
 
-  /** An operator that may not read RaftUsers has created none, and still runs its clusters. */
+  /** An operator without the CRD or the right to read it has created no user, and keeps working. */
   async #read(cluster: RaftCluster, signal: AbortSignal): Promise<RaftUser | null> {
     try {
       const found = await this.#client.get(refOf(cluster), signal);
       const isLive = found !== null && found.metadata.deletionTimestamp === undefined;
       return isLive && isOurs(cluster, found) ? toRaftUser(found) : null;
     } catch (error) {
-      if (error instanceof HostError && error.code === "FORBIDDEN") {
+      if (error instanceof HostError && ["FORBIDDEN", "NOT_FOUND"].includes(error.code)) {
         return null;
       }
       throw error;

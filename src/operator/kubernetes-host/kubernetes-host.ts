@@ -416,12 +416,11 @@ export class KubernetesHost implements Host {
     if (!finalizers.includes(FINALIZER)) {
       return;
     }
-    if (!(await this.#isOrphaned(cluster, signal))) {
+    const isOrphaned = await this.#isOrphaned(cluster, signal);
+    if (!isOrphaned) {
       await this.#retainedSecrets.beforeDeletion(cluster, signal);
-      if (!retainsVolumes(cluster)) {
-        await this.#appUser.delete(cluster, signal);
-      }
     }
+    await this.#appUser.release(cluster, { isKept: isOrphaned || retainsVolumes(cluster) }, signal);
     try {
       await this.#writeFinalizers(
         cluster,

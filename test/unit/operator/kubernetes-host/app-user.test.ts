@@ -82,9 +82,11 @@ describe("the user for applications", () => {
       ["Delete", false],
     ])("follows the volumes under the policy %s", async (policy, isKept) => {
       await using world = await start(policy);
+      world.server.change("raftusers", "demo-app", { metadata: { finalizers: [FINALIZER] } });
       await world.host.removeFinalizer((await world.observe()).cluster, SIGNAL);
 
-      expect(world.server.get("raftusers", "demo-app") !== null).toBe(isKept);
+      const user = world.server.get("raftusers", "demo-app");
+      expect([user !== null, user?.metadata.finalizers ?? []]).toEqual([isKept, []]);
     });
   });
 });
