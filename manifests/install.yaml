@@ -3421,12 +3421,12 @@ rules:
     verbs: [update]
   # patch: for the finalizer, and the annotation by which a copy is recognized.
   - apiGroups: [raft.crabmq.io]
-    resources: [raftusers, raftmirrors]
+    resources: [raftmirrors]
     verbs: [get, list, watch, patch]
-  # The user that a new cluster gets for its applications goes with the cluster's volumes.
+  # patch: as for mirrors. create and delete: the user that a new cluster gets for its applications.
   - apiGroups: [raft.crabmq.io]
     resources: [raftusers]
-    verbs: [create, delete]
+    verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [raft.crabmq.io]
     resources: [raftusers/status, raftmirrors/status]
     verbs: [update]

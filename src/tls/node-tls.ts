@@ -95,6 +95,11 @@ export class NodeTls {
     this.#fixedClientMode = options.clientMode ?? null;
     this.#stored = readStoredPolicy(dataDir);
     this.#policy = this.#withFixedMode(this.#stored);
+    if (path === null && this.#policy.client === "Require") {
+      dependencies.logger.warn(
+        "this member refuses every client, because its volume requires TLS and it has no certificate: give --tls-dir=DIR, or admit plaintext with --client-tls=Allow",
+      );
+    }
     this.#isUndecided = options.isNew === true && this.isPlaintextByDefault;
   }
 

@@ -1,12 +1,12 @@
 import { refusesClientTls } from "../crd/access.ts";
 import { API_GROUP, API_VERSION, type RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
-import { appUserName, CLUSTER_LABEL, OPERATOR_NAME } from "../crd/names.ts";
+import { appUserName, CLUSTER_LABEL, keyText, OPERATOR_NAME } from "../crd/names.ts";
 import type { AwaitedUser } from "../facts/host.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { RAFT_USERS } from "../kube-runtime/kube-kinds.ts";
-import type { ObjectRef } from "../kube-runtime/kube-object.ts";
-import { type RaftUser, toRaftUser } from "../users/raft-user.ts";
+import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
+import { clusterKeyOf, type RaftUser, toRaftUser } from "../users/raft-user.ts";
 import { isOurs } from "./owned-objects.ts";
 import { setFinalizer } from "../kube-runtime/finalizer.ts";
 
@@ -25,19 +25,39 @@ export class AppUser {
     this.#client = dependencies.client;
   }
 
-  /** @throws HostError UNAVAILABLE while the user of an earlier cluster is being deleted. */
+  /**
+   * Creates the user, or keeps a RaftUser of its name that is meant for this cluster.
+   *
+   * @throws HostError INVALID if another cluster's user has the name, and UNAVAILABLE while the
+   * user of an earlier cluster is being deleted.
+   */
   async create(cluster: RaftCluster, signal: AbortSignal): Promise<void> {
     const ref = refOf(cluster);
     const found = await this.#client.get(ref, signal);
     if (found === null) {
       await this.#client.create(RAFT_USERS, manifestOf(cluster), signal);
-    } else if (found.metadata.deletionTimestamp !== undefined) {
-      const message = `waiting for the deletion of the earlier RaftUser ${ref.name}`;
-      throw new HostError(message, { code: "UNAVAILABLE", retryAfterMs: 2000 });
-    } else if (isOurs(cluster, found)) {
+      return;
+    }
+    const user = toRaftUser(found);
+    const other = keyText(clusterKeyOf(user));
+    if (other !== keyText(cluster.metadata)) {
+      throw new HostError(
+        `the RaftUser ${ref.name} belongs to RaftCluster ${other}, so this cluster cannot get its user for applications: give one of them another name, or set spec.auth and declare your own users`,
+        { code: "INVALID", what: describeRef(ref) },
+      );
+    }
+    const isOwn = isOurs(cluster, user);
+    const isUnusable = user.spec.authentication.type === "Certificate" && refusesClientTls(cluster);
+    if (user.metadata.deletionTimestamp !== undefined || (isOwn && isUnusable)) {
+      // Its own reconcile would wait for a leader, which waits for this user.
+      await this.#release(cluster, { user, isKept: false }, signal);
+      const message = `replacing the RaftUser ${ref.name} of an earlier cluster`;
+      throw new HostError(message, { code: "UNAVAILABLE", retryAfterMs: 1000 });
+    }
+    if (isOwn) {
       // The user has outlived its volumes, so its Secret does not open the new cluster yet.
-      const { secretName: _outdated, ...status } = toRaftUser(found).status ?? {};
-      await this.#client.replaceStatus(ref, { metadata: found.metadata, status }, signal);
+      const { secretName: _outdated, ...status } = user.status ?? {};
+      await this.#client.replaceStatus(ref, { metadata: user.metadata, status }, signal);
     }
   }
 
@@ -63,13 +83,20 @@ export class AppUser {
     { isKept }: { readonly isKept: boolean },
     signal: AbortSignal,
   ): Promise<void> {
-    const object = await this.#read(cluster, signal);
-    if (object === null) {
-      return;
+    const user = await this.#read(cluster, signal);
+    if (user !== null) {
+      await this.#release(cluster, { user, isKept }, signal);
     }
-    await setFinalizer(this.#client, { kind: RAFT_USERS, object, isHeld: false }, signal);
-    if (!isKept) {
-      const { uid } = object.metadata;
+  }
+
+  async #release(
+    cluster: RaftCluster,
+    { user, isKept }: { readonly user: RaftUser; readonly isKept: boolean },
+    signal: AbortSignal,
+  ): Promise<void> {
+    await setFinalizer(this.#client, { kind: RAFT_USERS, object: user, isHeld: false }, signal);
+    const { uid, deletionTimestamp } = user.metadata;
+    if (!isKept && deletionTimestamp === undefined) {
       await this.#client.delete(refOf(cluster), { uid, propagation: "Background" }, signal);
     }
   }

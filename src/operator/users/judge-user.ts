@@ -14,7 +14,7 @@ import type { FoundCluster, LeaderAnswer, UserFacts } from "./user-facts.ts";
 import { trustedByClients } from "./user-secret.ts";
 import { withoutRotatedCas } from "../cluster-certificates/user-certificates.ts";
 import { whyTooOld } from "../facts/old-members.ts";
-import { hasUsers } from "../crd/access.ts";
+import { hasUsers, refusesClientTls } from "../crd/access.ts";
 
 /**
  * The reason and message of a RaftUser's `Ready` status condition. All reasons but `Ready` make the
@@ -254,6 +254,10 @@ export function whyNotIsolated({ user, cluster }: ReachedFacts): UserVerdict | n
 export function signerOf({ user, cluster }: ReachedFacts): SignerResult {
   const { observation, usersCa } = cluster;
   const name = clusterText(user);
+  if (refusesClientTls(observation.cluster)) {
+    const message = `a certificate needs TLS, which ${name} refuses: change its spec.tls.client.mode, or replace this RaftUser with one whose spec.authentication.type is Password`;
+    return blocked("NoCertificates", message);
+  }
   if (!hasUsers(observation.cluster) || trustedByClients(observation) === null) {
     const message = `a certificate needs spec.auth in ${name}, and TLS for its clients (spec.tls)`;
     return observation.cluster.status?.operation?.type === "Bootstrap"

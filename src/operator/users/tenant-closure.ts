@@ -3,7 +3,7 @@ import { ruleFor } from "../crd/tenant-rules.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import { type ReachedFacts, type UserVerdict, withNote } from "./judge-user.ts";
 import { isSuspensionDue } from "./plan-rules.ts";
-import { keyPrefixOf, userNameOf } from "./raft-user.ts";
+import { clusterKeyOf, isGuest, keyPrefixOf, userNameOf } from "./raft-user.ts";
 
 /** Returns how the tenant's suspension still has to change. In a closed cluster, none can. */
 export function dueSuspension({ user, cluster, leader }: ReachedFacts): "begin" | "end" | null {
@@ -29,8 +29,12 @@ export function withClosure(
 ): UserVerdict {
   const { closedReasons = [] } = facts.leader.stored;
   const due = dueSuspension(facts);
+  const { user, invocation } = facts;
+  const { name, namespace } = clusterKeyOf(user);
+  const isElsewhere = isGuest(user) && invocation !== undefined;
+  const place = isElsewhere ? ` --cluster ${name} --namespace ${namespace}` : "";
   const notes = [
-    ...explainClosure(closedReasons, userNameOf(facts.user), facts.invocation),
+    ...explainClosure(closedReasons, `${userNameOf(user)}${place}`, invocation),
     ...(due === null ? [] : [`its suspension has yet to ${due}${refusal ? `: ${refusal}` : ""}`]),
   ];
   const noted = notes.length === 0 ? verdict : withNote(verdict, notes.join("; "));

@@ -80,7 +80,7 @@ describe("manifests/install.yaml", () => {
       "raft.crabmq.io/raftbackups/status": ["update"],
       "raft.crabmq.io/raftmirrors": ["get", "list", "patch", "watch"],
       "raft.crabmq.io/raftmirrors/status": ["update"],
-      "raft.crabmq.io/raftusers": ["get", "list", "patch", "watch"],
+      "raft.crabmq.io/raftusers": ["create", "delete", "get", "list", "patch", "watch"],
       "raft.crabmq.io/raftusers/status": ["update"],
       "/namespaces": ["get"],
       "batch/jobs": ["create", "delete", "get", "list", "watch"],

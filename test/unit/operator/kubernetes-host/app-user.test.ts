@@ -2,6 +2,12 @@ import { describe, expect, it } from "vitest";
 import { FINALIZER } from "../../../../src/operator/crd/api-types.ts";
 import { errorOf, SIGNAL, startWorld, type World } from "./kubernetes-world.ts";
 
+/** The fake API server applies no defaults. */
+const DEFAULTS = {
+  authentication: { type: "Certificate" },
+  retentionPolicy: { whenDeleted: "Retain" },
+};
+
 async function create(world: World): Promise<void> {
   await world.host.createAppUser((await world.observe()).cluster, SIGNAL);
 }
@@ -29,15 +35,18 @@ describe("the user for applications", () => {
     });
   });
 
-  it("leaves a RaftUser of its name alone", async () => {
+  it("leaves the owner's RaftUser of its name alone, but refuses another cluster's", async () => {
     await using world = await startWorld();
-    const before = world.server.create("raftusers", { metadata: { name: "demo-app" }, spec: {} });
+    const spec = { ...DEFAULTS, clusterName: "demo", access: "Root" };
+    const before = world.server.create("raftusers", { metadata: { name: "demo-app" }, spec });
     await create(world);
+    expect(world.server.get("raftusers", "demo-app")).toEqual(before);
+    expect(await awaited(world)).toBeNull();
 
-    expect([world.server.get("raftusers", "demo-app"), await awaited(world)]).toEqual([
-      before,
-      null,
-    ]);
+    world.server.change("raftusers", "demo-app", { spec: { clusterName: "other" } });
+    expect((await errorOf(create(world))).message).toContain(
+      "belongs to RaftCluster default/other",
+    );
   });
 
   describe("that exists", () => {
@@ -46,9 +55,7 @@ describe("the user for applications", () => {
       const spec = { storage: { retentionPolicy: { whenDeleted } } };
       world.server.change("raftclusters", "demo", { metadata: { finalizers: [FINALIZER] }, spec });
       await create(world);
-      // The fake API server applies no defaults.
-      const defaults = { retentionPolicy: { whenDeleted: "Retain" } };
-      world.server.change("raftusers", "demo-app", { spec: defaults });
+      world.server.change("raftusers", "demo-app", { spec: DEFAULTS });
       return world;
     }
 
@@ -69,12 +76,24 @@ describe("the user for applications", () => {
       expect(await awaited(world)).toEqual({ name: "demo-app", problem: null });
     });
 
-    it("holds up a new cluster while it is being deleted", async () => {
+    it("is replaced if its deletion waits for a leader", async () => {
       await using world = await start();
       world.server.change("raftusers", "demo-app", { metadata: { finalizers: [FINALIZER] } });
       world.server.remove("raftusers", "demo-app");
 
       expect((await errorOf(create(world))).code).toBe("UNAVAILABLE");
+      expect(world.server.get("raftusers", "demo-app")).toBeNull();
+    });
+
+    it("is replaced by one with a password if the new cluster refuses TLS", async () => {
+      await using world = await start();
+      world.server.change("raftclusters", "demo", { spec: { tls: { client: { mode: "Off" } } } });
+
+      expect((await errorOf(create(world))).code).toBe("UNAVAILABLE");
+      await create(world);
+      expect(world.server.get("raftusers", "demo-app")).toMatchObject({
+        spec: { authentication: { type: "Password" } },
+      });
     });
 
     it.each([

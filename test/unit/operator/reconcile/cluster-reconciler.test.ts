@@ -286,6 +286,7 @@ describe("a status that was wiped by hand", () => {
     const world = new FakeWorld();
     await settle(world);
     const before = world.current().status;
+    world.amendStatus = (answer) => ({ ...answer, metricsKey: before!.metricsKey! });
     world.wipeStatus();
 
     await settle(world, makeReconciler(world, { prefix: "never" }));
