@@ -180,7 +180,10 @@ export function onlyBlockWith(blocks: readonly Block[], part: string): Block {
 
 /** Numbers differ each time: ports, ids, times. So do the widths of columns. */
 function masked(line: string): string {
-  return line.trim().replaceAll(/\d+/g, "0").replaceAll(/\s+/g, " ");
+  return line
+    .trim()
+    .replaceAll(/\b[\da-f]{12}\b|\d+/g, "0")
+    .replaceAll(/\s+/g, " ");
 }
 
 /** The lines of `shown` that were not printed, or not in this order. */
