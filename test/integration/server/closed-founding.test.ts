@@ -132,14 +132,15 @@ describe("a member without an operator whose client port is not on loopback", ()
     expect(node.logLines.join()).toContain("raftctl user add root");
     const endpoint = `127.0.0.1:${node.port("client")}`;
     const token = `--admin-token-file=${join(node.folder, "token")}`;
-    const add = async (password: string) => {
-      const words = ["user", "add", "root", `--endpoint=${endpoint}`, token, "--timeout=240"];
+    const add = async (password: string, login = [token]) => {
+      const words = ["user", "add", "root", `--endpoint=${endpoint}`, ...login, "--timeout=240"];
       const piped = ["sh", "-c", 'printf %s "$PASSWORD" | "$@"', "sh"] as const;
       const environment = { PATH: process.env["PATH"], HOME: node.folder, PASSWORD: password };
       return await startProgram([...piped, ...commandOf("raftctl"), ...words], environment)
         .finished;
     };
 
+    expect((await add("secret", [])).stderr).toContain("log in with --admin-token-file FILE");
     expect(await add("secret\n")).toMatchObject({ code: 0 });
 
     const client = clientOf(endpoint);

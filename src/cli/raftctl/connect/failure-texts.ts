@@ -26,7 +26,7 @@ const BACKUP_METHODS: readonly string[] = [
 /** How the user gives each credential, in words that continue advice such as "log in". */
 export type CredentialAdvice = Readonly<Record<"ca" | "certificate" | "login", string>>;
 
-const OWN_OPTIONS: CredentialAdvice = {
+export const OWN_OPTIONS: CredentialAdvice = {
   ca: "with --cacert",
   certificate: "with --cert and --key",
   login: "with --login",
@@ -39,12 +39,12 @@ const RESTORE_CODES: Readonly<Record<RestoreFailure, ExitCode>> = {
 };
 
 /** Turns an EtcdError or a KeyRestoreError into a CliError. Returns other errors unchanged. */
-export function worded(error: unknown): unknown {
+export function worded(error: unknown, advice: CredentialAdvice = OWN_OPTIONS): unknown {
   if (error instanceof KeyRestoreError) {
     return new CliError(error.message, RESTORE_CODES[error.kind], { cause: error });
   }
   return error instanceof EtcdError
-    ? new CliError(failureText(error.failure), exitCodeOf(error.failure), { cause: error })
+    ? new CliError(failureText(error.failure, advice), exitCodeOf(error.failure), { cause: error })
     : error;
 }
 

@@ -5,8 +5,11 @@ import { clientTarget } from "../connect/client-target.ts";
 import { usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { readTokenFile } from "../status/node-answers.ts";
+import { OWN_OPTIONS, worded } from "../connect/failure-texts.ts";
 
 const ROOT = "root";
+/** A cluster that has no user yet accepts only the admin token. */
+const ADVICE = { ...OWN_OPTIONS, login: "with --admin-token-file FILE, or with --login" };
 
 /** Runs `raftctl user add`. It exists because etcdctl cannot send the admin token. */
 export async function userAdd(context: CommandContext): Promise<ExitCode> {
@@ -18,7 +21,9 @@ export async function userAdd(context: CommandContext): Promise<ExitCode> {
   const options = await optionsOf(context);
   const password = await readPassword(context);
   const roles = name === ROOT ? [ROOT] : [];
-  await new KvClient(options).addUser({ name, password }, roles);
+  await new KvClient(options).addUser({ name, password }, roles).catch((error: unknown) => {
+    throw worded(error, ADVICE);
+  });
   const rights = name === ROOT ? "has all rights" : "has no rights until etcdctl grants it a role";
   terminal.out(
     command.flags.has("json") ? JSON.stringify({ name, roles }) : `${name} is added, and ${rights}`,
