@@ -5,7 +5,9 @@ import { sized } from "../../support/test-size.ts";
 
 it("simulated operators that keep dying replace members without losing a write", async () => {
   const coverage = new Coverage();
-  for (let seed = 1; seed <= sized({ short: 5, full: 60 }); seed += 1) {
+  // About one seed in ten replaces a volume, as 20 and 25 do.
+  const full = Array.from({ length: 60 }, (_, at) => at + 1);
+  for (const seed of sized({ short: [1, 2, 3, 20, 25], full })) {
     const result = await simulate({ seed, steps: 3000, profile: "replacements" });
     expect(result.violation, `npm run sim -- --profile replacements --seeds ${seed}`).toBeNull();
     coverage.addAll(result.coverage);
