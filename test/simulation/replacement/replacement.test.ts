@@ -5,9 +5,9 @@ import { sized } from "../../support/test-size.ts";
 
 it("simulated operators that keep dying replace members without losing a write", async () => {
   const coverage = new Coverage();
-  // About one seed in ten replaces a volume, as 20 and 25 do.
+  // About one seed in ten replaces a volume, as 27 and 30 do.
   const full = Array.from({ length: 60 }, (_, at) => at + 1);
-  for (const seed of sized({ short: [1, 2, 3, 20, 25], full })) {
+  for (const seed of sized({ short: [1, 4, 5, 27, 30], full })) {
     const result = await simulate({ seed, steps: 3000, profile: "replacements" });
     expect(result.violation, `npm run sim -- --profile replacements --seeds ${seed}`).toBeNull();
     coverage.addAll(result.coverage);
