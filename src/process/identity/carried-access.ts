@@ -68,15 +68,19 @@ export class AccessCarrier {
    * Returns the changes to the volume's rows with which a cluster begins: the carried access, if
    * there is any, and an authentication mode that is at least `floor`. The volume may be empty.
    */
-  rowsFor(floor: AuthMode): Rows {
+  rowsFor(floor: AuthMode, { isFilled = true } = {}): Rows {
+    const saved = isFilled ? this.#savedAccess() : AuthState.EMPTY;
+    const access = (this.#access ?? saved).atLeast(floor);
+    const formatVersion = formatVersionOfAccess(access);
+    // A cluster that has never had users gets no row of them, which its first format lacks.
+    const isUnused = formatVersion === FORMAT_VERSION_FIRST && saved === AuthState.EMPTY;
+    return { writes: isUnused ? [] : [...authWrites(saved, access)], formatVersion };
+  }
+
+  #savedAccess(): AuthState {
     const view = this.#storage.stateView();
     try {
-      const saved = storedAuth(view);
-      const access = (this.#access ?? saved).atLeast(floor);
-      const formatVersion = formatVersionOfAccess(access);
-      // A cluster that has never had users gets no row of them, which its first format lacks.
-      const isUnused = formatVersion === FORMAT_VERSION_FIRST && saved === AuthState.EMPTY;
-      return { writes: isUnused ? [] : [...authWrites(saved, access)], formatVersion };
+      return storedAuth(view);
     } finally {
       view.close();
     }

@@ -127,7 +127,7 @@ export class RestoredStart {
     }
     if (initial !== null && this.#kind.carriesAccess) {
       // These rows are in no log entry. Later members get them with their first snapshot.
-      return { ...initial, rows: this.#carrier.rowsFor(floor) };
+      return { ...initial, rows: this.#carrier.rowsFor(floor, { isFilled }) };
     }
     if (initial === null || this.#restored === null) {
       return initial;
