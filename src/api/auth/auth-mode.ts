@@ -102,7 +102,11 @@ function withoutNeedOfRoot(change: AuthChange, state: AuthState): AuthChange | M
     : change;
 }
 
-/** Returns null if the field is not set. @throws RpcError INVALID_ARGUMENT */
+/**
+ * Returns the mode in a request's field, or null if the field is not set.
+ *
+ * @throws RpcError INVALID_ARGUMENT if the field holds an unknown mode.
+ */
 export function checkAuthMode(field: string, value: raft.v1.AuthMode): AuthMode | null {
   const mode = AUTH_MODES.find((name) => MODES[name] === value) ?? null;
   if (mode === null && value !== v1.AuthMode.AUTH_MODE_UNSPECIFIED) {
@@ -114,7 +118,7 @@ export function checkAuthMode(field: string, value: raft.v1.AuthMode): AuthMode 
   return mode;
 }
 
-/** @throws RpcError INVALID_ARGUMENT */
+/** @throws RpcError INVALID_ARGUMENT if the request has an unknown mode or no valid command. */
 function toChange(request: raft.v1.SetAuthModeRequest): AuthChange {
   const mode = checkAuthMode("mode", request.mode);
   if (mode === null) {
