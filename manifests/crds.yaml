@@ -2038,6 +2038,11 @@ spec:
                     abandonedClusterID:
                       description: The id of the cluster that lost its quorum.
                       type: string
+                    down:
+                      description: The silent pods that the request has confirmed to be down.
+                      type: array
+                      items:
+                        type: string
                     startedAt:
                       description: When the recovery began.
                       type: string

@@ -9,8 +9,8 @@ import type { ClusterReasons, CopiedReason, EventReason } from "./reasons.ts";
 export { API_GROUP, API_VERSION, KIND, PLURAL } from "../../gen/raftcluster.js";
 export const FINALIZER = "raft.crabmq.io/cleanup";
 /**
- * The annotation with which a user asks to recover from a permanent loss of quorum. Its value,
- * `POD/STOREID`, names the surviving member from which a new cluster is started.
+ * The annotation with which a user asks to recover from a permanent loss of quorum. Its value
+ * names the surviving member from which a new cluster is started: see recovery-request.ts.
  */
 export const RECOVER_FROM = "raft.crabmq.io/recover-from";
 /** The annotation with which a user asks for a trial restore. Each new value starts one. */
@@ -261,6 +261,8 @@ export interface RecoveryStatus {
   /** The id of the new cluster that is started to recover from a permanent loss of quorum. */
   readonly clusterID: string;
   readonly abandonedClusterID: string;
+  /** The silent pods that the owner has confirmed to be down. */
+  readonly down?: readonly string[];
   readonly startedAt: string;
 }
 
