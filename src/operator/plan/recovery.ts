@@ -1,6 +1,6 @@
 import type { AbandonedStatus, RaftClusterStatus, RecoveryStatus } from "../crd/api-types.ts";
 import { RECOVER_FROM } from "../crd/api-types.ts";
-import { parseRecoverFrom } from "../crd/recovery-request.ts";
+import { parseRecoverFrom, RECOVER_FROM_FORM } from "../crd/recovery-request.ts";
 import { isAbandoned, isWronglyAbandoned } from "../facts/abandoned-clusters.ts";
 import type { RecoverCall } from "../admin/admin-client.ts";
 import type { PodRemoval } from "../facts/host.ts";
@@ -74,7 +74,7 @@ function startRecovery(
   }
   const parsed = parseRecoverFrom(request);
   if (parsed === null) {
-    return refusalOf(`${JSON.stringify(request)} is not POD/STOREID or POD/STOREID/keep-revision`);
+    return refusalOf(`${JSON.stringify(request)} is not ${RECOVER_FROM_FORM}`);
   }
   const { podName, storeId } = parsed;
   const { cluster, pods } = observation;

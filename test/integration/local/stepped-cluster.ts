@@ -19,6 +19,7 @@ import {
 import { LocalStore, nextVersion } from "../../../src/operator/local-host/local-store.ts";
 import { endProcess } from "../../../src/operator/local-host/pod-process.ts";
 import { type RaftClusterStatus, RECOVER_FROM } from "../../../src/operator/crd/api-types.ts";
+import { formatRecoverFrom } from "../../../src/operator/crd/recovery-request.ts";
 import { parseManifest } from "../../../src/operator/crd/spec.ts";
 import { SystemClock } from "../../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
@@ -231,7 +232,10 @@ export class SteppedCluster {
       }
     });
     const { storeId } = await this.#nodeAt(ordinal);
-    const annotations = { [RECOVER_FROM]: `${KEY.name}-${ordinal}/${storeId}` };
+    const { clusterID: clusterId = "" } = await this.status();
+    const podName = `${KEY.name}-${ordinal}`;
+    const request = { clusterId, podName, storeId, keepsRevision: false, down: [] };
+    const annotations = { [RECOVER_FROM]: formatRecoverFrom(request) };
     await this.#store.change((state) => {
       const { resource } = state;
       return resource === null

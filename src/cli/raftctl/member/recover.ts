@@ -83,7 +83,13 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
   const { podName, node } = chosen;
   await cluster.request(
     RECOVER_FROM,
-    formatRecoverFrom({ podName, storeId: node.storeId, keepsRevision }),
+    formatRecoverFrom({
+      clusterId: node.clusterId,
+      podName,
+      storeId: node.storeId,
+      keepsRevision,
+      down: [],
+    }),
   );
   const clusterID = await follow(context, { cluster, sinceMs, judge: (now) => judge(now, before) });
   const revisionRaised =

@@ -1,4 +1,5 @@
 import { RECOVER_FROM } from "../../../../src/operator/crd/api-types.ts";
+import { formatRecoverFrom } from "../../../../src/operator/crd/recovery-request.ts";
 import { whyNotRecoverable } from "../../../../src/core/members/cluster-recovery.ts";
 import type { Random } from "../../../support/random.ts";
 import type { SimProcess } from "../node.ts";
@@ -127,7 +128,13 @@ export class QuorumLoss {
       return;
     }
     const { process, volume } = this.#random.pick(survivors);
-    const survivor = `${KEY.name}-${process.place}/${volume.storeId}`;
+    const survivor = formatRecoverFrom({
+      clusterId: cluster.status?.clusterID ?? "",
+      podName: `${KEY.name}-${process.place}`,
+      storeId: volume.storeId,
+      keepsRevision: false,
+      down: [],
+    });
     this.#tell(`asks to recover from ${survivor}`);
     this.#api.annotate({ [RECOVER_FROM]: survivor });
   }

@@ -342,19 +342,17 @@ describe("a member with permanent damage", () => {
 
   it("neither counts towards a quorum nor begins a new cluster if it has stopped", async () => {
     const world = await start(3);
-    const recoverFrom = (ordinal: number): void =>
-      world.askForRecovery(`demo-${ordinal}/${world.volumes.get(ordinal)?.storeId}`);
     damage(world, 1, { stopped: true });
     world.starting.add(2);
 
-    recoverFrom(1);
+    world.askForRecovery(1);
     await look(world);
     expect(world.events.find(({ reason }) => reason === "RecoveryRefused")?.message).toContain(
       "damaged",
     );
     expect(world.condition("Available")).toBe("False/QuorumLost");
 
-    recoverFrom(0);
+    world.askForRecovery(0);
     await settle(world);
     expect(reasons(world)).toContain("Recovered");
   });

@@ -39,6 +39,10 @@ import type {
   WorkloadRequest,
 } from "../../../../src/operator/facts/host.ts";
 import type { ClusterKey } from "../../../../src/operator/crd/names.ts";
+import {
+  formatRecoverFrom,
+  type RecoverFrom,
+} from "../../../../src/operator/crd/recovery-request.ts";
 import { quantityValue } from "../../../../src/operator/crd/schema.ts";
 import { FakeRaft, refused } from "./fake-raft.ts";
 import type { FakeMember } from "./fake-raft.ts";
@@ -644,8 +648,20 @@ export class FakeWorld implements Host, AdminApi {
     }));
   }
 
-  /** As `kubectl raft recover` does. */
-  askForRecovery(request: string): void {
+  /** Does what `kubectl raft recover` does if all pods that do not respond are named as down. */
+  askForRecovery(ordinal: number, changes: Partial<RecoverFrom> = {}): void {
+    const { storeId = "", identity } = this.volumes.get(ordinal) ?? {};
+    const request = {
+      clusterId: identity?.clusterId ?? "",
+      podName: `demo-${ordinal}`,
+      storeId,
+      keepsRevision: false,
+      down: [...this.starting, ...this.cutOff, ...this.silent].map((at) => `demo-${at}`),
+    };
+    this.annotateRecovery(formatRecoverFrom({ ...request, ...changes }));
+  }
+
+  annotateRecovery(request: string): void {
     const cluster = this.current();
     const annotations = { "raft.crabmq.io/recover-from": request };
     this.#store({ ...cluster, metadata: { ...cluster.metadata, annotations } });

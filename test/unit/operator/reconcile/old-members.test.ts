@@ -155,7 +155,7 @@ describe("a cluster whose members are too old", () => {
   it("is not recovered, and the event says why", async () => {
     const world = await ReleaseWorld.start(3);
     world.starting.add(0).add(2);
-    world.askForRecovery(`demo-1/${world.volumes.get(1)?.storeId}`);
+    world.askForRecovery(1);
     await look(world);
 
     expect(world.writes).not.toContain("recover");

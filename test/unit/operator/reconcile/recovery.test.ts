@@ -28,7 +28,7 @@ async function loseQuorum(): Promise<FakeWorld> {
 }
 
 function ask(world: FakeWorld, ordinal = SURVIVOR): void {
-  world.askForRecovery(`demo-${ordinal}/${world.volumes.get(ordinal)?.storeId ?? ""}`);
+  world.askForRecovery(ordinal);
 }
 
 function uidsOf(world: FakeWorld, ordinals: readonly number[]): readonly (string | undefined)[] {
@@ -520,13 +520,13 @@ describe("a quorum that returns while the call to recover is on its way", () => 
 
 describe("a request to recover", () => {
   it.each([
-    ["demo-1", "is not POD/STOREID"],
-    ["demo-7/store", "there is no pod demo-7"],
-    ["demo-1/another", "not on another"],
+    ["demo-1", "is not CLUSTERID/POD/STOREID"],
+    ["ID/demo-7/store", "there is no pod demo-7"],
+    ["ID/demo-1/another", "not on another"],
   ])("%s is refused", async (request, why) => {
     const world = await loseQuorum();
     const old = world.current().status?.clusterID;
-    world.askForRecovery(request);
+    world.annotateRecovery(request.replace("ID", old ?? ""));
 
     await look(world);
 

@@ -39,7 +39,7 @@ describe("a cluster that is created again on its volumes", () => {
     const world = await startCluster(3);
     world.starting.add(0).add(2);
     await look(world);
-    world.askForRecovery(`demo-1/${world.volumes.get(1)?.storeId}`);
+    world.askForRecovery(1);
     await settle(world);
     world.starting.clear();
     const { clusterID, abandoned } = world.current().status ?? {};
@@ -103,7 +103,7 @@ describe("a cluster whose namespace is restored", () => {
     const world = await startCluster(3);
     world.starting.add(0).add(2);
     await look(world);
-    world.askForRecovery(`demo-1/${world.volumes.get(1)?.storeId}`);
+    world.askForRecovery(1);
     await settle(world);
     world.starting.clear();
 

@@ -280,7 +280,7 @@ describe("a restore in place", () => {
     world.pods.set(1, { uid: "on-a-dead-machine", terminating: true, upToDate: true });
     world.finishTermination = () => undefined;
     const cluster = world.current();
-    const annotations = { [RECOVER_FROM]: "demo-1/its-store" };
+    const annotations = { [RECOVER_FROM]: `${scene.oldId}/demo-1/its-store` };
     world.cluster = { ...cluster, metadata: { ...cluster.metadata, annotations } };
 
     await scene.run();
@@ -679,7 +679,7 @@ describe("a cluster that is deleted during the switch, and created again", () =>
     const scene = await recreated();
     const { world } = scene;
 
-    world.askForRecovery(`demo-1/${world.volumes.get(1)?.storeId}`);
+    world.askForRecovery(1);
     await scene.run();
 
     const { clusterID, abandoned } = world.current().status ?? {};

@@ -328,7 +328,7 @@ it("ends a recovery with a member in each zone, although the old pods still exis
   world.unready.add(1).add(2);
   await settle(world);
 
-  world.askForRecovery(`demo-0/${world.volumes.get(0)?.storeId}`);
+  world.askForRecovery(0);
   await settle(world);
   world.cutOff.clear();
   await settle(world);

@@ -204,7 +204,7 @@ it("kubectl raft recover compares the survivors, asks the operator, and waits", 
   });
   server.objects.onEvent(({ object }) => {
     const annotations = Object(Reflect.get(Object(Reflect.get(object, "metadata")), "annotations"));
-    if (Reflect.get(annotations, "raft.crabmq.io/recover-from") === "demo-0/store-0") {
+    if (Reflect.get(annotations, "raft.crabmq.io/recover-from") === "old/demo-0/store-0") {
       queueMicrotask(operator);
     }
   });
