@@ -20,6 +20,7 @@ const MINUTE_MS = 60_000;
 
 async function start(replicas: number): Promise<FakeWorld> {
   const world = await startCluster(replicas);
+  world.scrubsEnd = false;
   await settle(world);
   return world;
 }

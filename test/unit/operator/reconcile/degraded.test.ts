@@ -27,6 +27,7 @@ function clusterOfThree(damage: (world: FakeWorld) => void): () => Promise<FakeW
 function withDamage(kind: NodeDamage["kind"]): () => Promise<FakeWorld> {
   return clusterOfThree((world) => {
     const details = { description: "", values: 0, keys: [], foundAtSeconds: 1, stopped: false };
+    world.scrubsEnd = false;
     world.changeIntegrity(2, { damage: { kind, ...details } });
   });
 }

@@ -150,6 +150,9 @@ export class FakeWorld implements Host, AdminApi {
   readonly diverged: Set<number> = new Set();
   /** By store: what its node reports of its data, where that differs from a sound volume. */
   readonly integrity: Map<string, Partial<NodeIntegrity>> = new Map();
+  scrubsPass = true;
+  /** While this is false, a scrub that begins runs until the test ends it. */
+  scrubsEnd = true;
   /** Whether the other members refuse the node of this ordinal, which then has no leader. */
   isRefused: (ordinal: number) => boolean = () => false;
   /** Changes what the node of an ordinal reports. */
@@ -540,12 +543,12 @@ export class FakeWorld implements Host, AdminApi {
     return Promise.resolve(this.backup);
   }
 
-  /** The scrub runs until a test ends it. */
   startScrub(target: AdminTarget, id: string): Promise<void> {
     this.writes.push(`startScrub ${target.address}`);
-    const scrub = { ids: [id], startedAtSeconds: 0, finishedAtSeconds: 0, passed: false };
-    const runningScrub = { ...scrub, bytesRead: 0, bytesExpected: 1, damagedValues: 0 };
-    this.changeIntegrity(Number(target.address), { runningScrub });
+    const scrub = { ids: [id], startedAtSeconds: 0, bytesExpected: 1, damagedValues: 0 };
+    const runningScrub = { ...scrub, finishedAtSeconds: 0, bytesRead: 0, passed: false };
+    const lastScrub = { ...scrub, finishedAtSeconds: 1, bytesRead: 1, passed: this.scrubsPass };
+    this.changeIntegrity(Number(target.address), this.scrubsEnd ? { lastScrub } : { runningScrub });
     return Promise.resolve();
   }
 

@@ -7,7 +7,6 @@ import type {
   PodObservation,
   WorkloadRequest,
 } from "../../../../src/operator/facts/host.ts";
-import type { AdminTarget } from "../../../../src/operator/admin/admin-client.ts";
 import { FakeWorld, makeSpec } from "./fake-world.ts";
 import { settle } from "./scaling-world.ts";
 
@@ -20,7 +19,7 @@ interface Claim {
 /** No volume of this StorageClass is ever provisioned. */
 export const MISSING_CLASS = "missing";
 
-/** A FakeWorld whose claims have a StorageClass, whose disks can fail, and whose scrubs pass. */
+/** A FakeWorld whose claims have a StorageClass, and whose disks can fail. */
 export class ReplacementWorld extends FakeWorld {
   /** While this is true, new claims count as created by the present StatefulSet. */
   areClaimsFromTemplate = false;
@@ -36,9 +35,6 @@ export class ReplacementWorld extends FakeWorld {
   admit: (claim: Claim) => Claim = (claim) => claim;
   /** Called when a volume is created. */
   created: (ordinal: number) => void = () => undefined;
-  scrubsPass = true;
-  /** While this is false, a scrub that begins keeps running. */
-  scrubsEnd = true;
 
   static async start(spec: Partial<RaftClusterSpec>): Promise<ReplacementWorld> {
     const world = new ReplacementWorld(makeSpec({ replicas: 3, ...spec }));
@@ -122,18 +118,6 @@ export class ReplacementWorld extends FakeWorld {
     for (const [, pod] of stuck) {
       pod.terminating = true;
     }
-  }
-
-  override startScrub(target: AdminTarget, id: string): Promise<void> {
-    if (!this.scrubsEnd) {
-      return super.startScrub(target, id);
-    }
-    this.writes.push(`startScrub ${target.address}`);
-    const counts = { bytesRead: 1, bytesExpected: 1, damagedValues: 0 };
-    const times = { startedAtSeconds: 0, finishedAtSeconds: 1 };
-    const lastScrub = { ids: [id], ...times, ...counts, passed: this.scrubsPass };
-    this.changeIntegrity(Number(target.address), { lastScrub });
-    return Promise.resolve();
   }
 
   override async observe(): Promise<HostObservation | null> {
