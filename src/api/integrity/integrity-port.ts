@@ -107,6 +107,8 @@ export interface IntegrityPort extends MemberChecks {
    * @throws RpcError if this process is not running a Raft node.
    */
   startScrub(id: string): void;
+  /** Resolves when the running scrub ends or starts over, or at once if none is running. */
+  whenScrubEnds(): Promise<void>;
   /**
    * Starts a comparison of the hashes of all members' states.
    *

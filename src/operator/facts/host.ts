@@ -106,9 +106,9 @@ export interface PodObservation {
   /** How the pod's process last exited by itself. It is absent if that is not known. */
   readonly lastExit?: { readonly code: number; readonly reason: string };
   /**
-   * When the pod's process was started, in RFC 3339. The operator uses it to tell that a crash loop
-   * has ended. It is null if the process is not running, and in a local cluster (without
-   * Kubernetes), where the restart count is reset directly after a long run.
+   * When the pod's process was started, in RFC 3339, or null if it is not running. The operator
+   * uses it to tell that a crash loop has ended, and that a scrub is from before a restart. For a
+   * process that a local operator has adopted, it is the time of the adoption.
    */
   readonly runsSince: string | null;
   /**

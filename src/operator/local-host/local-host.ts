@@ -574,7 +574,7 @@ export class LocalHost implements Host {
       terminating: isLeaving,
       createdAt: null,
       termination: null,
-      runsSince: null,
+      runsSince: process?.runsSince ?? null,
       machine: null,
       hasBetterMachine: null,
       peerFoundAt: null,

@@ -54,7 +54,12 @@ export interface PodProcessDependencies {
  */
 type State =
   | { readonly kind: "idle" }
-  | { readonly kind: "running"; readonly process: ProcessIdentity; readonly sinceMs: number }
+  | {
+      readonly kind: "running";
+      readonly process: ProcessIdentity;
+      readonly sinceMs: number;
+      readonly since: Date;
+    }
   | { readonly kind: "backoff"; readonly problem: string; readonly timer: Disposable }
   | { readonly kind: "stopping"; readonly done: Promise<void> }
   | { readonly kind: "stopped" };
@@ -111,6 +116,11 @@ export class PodProcess {
 
   get running(): boolean {
     return this.#state.kind === "running";
+  }
+
+  /** When the running process was started or adopted, in RFC 3339. */
+  get runsSince(): string | null {
+    return this.#state.kind === "running" ? this.#state.since.toISOString() : null;
   }
 
   get process(): ProcessIdentity | null {
@@ -193,6 +203,7 @@ export class PodProcess {
       kind: "running",
       process: identity,
       sinceMs: this.#dependencies.clock.now(),
+      since: new Date(),
     };
     child.once("exit", (code, signal) => {
       if (this.#state.kind === "running" && this.#state.process.pid === identity.pid) {
@@ -222,7 +233,7 @@ export class PodProcess {
     const { podName, logFile } = this.#options;
     const from = logEnd(logFile);
     this.#report("Normal", "Adopted", `${podName} continues as process ${process.pid}`);
-    this.#state = { kind: "running", process, sinceMs: clock.now() };
+    this.#state = { kind: "running", process, sinceMs: clock.now(), since: new Date() };
     const watch = clock.every(ADOPTED_POLL_MS, () => {
       if (!isRunning(process)) {
         watch[Symbol.dispose]();

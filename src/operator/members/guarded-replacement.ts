@@ -1,10 +1,9 @@
 import type { RemoveMemberOperation, ScrubRequest } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
-import type { NodeScrub } from "../admin/node-integrity.ts";
 import { overduePodSentence } from "../facts/overdue-pod.ts";
 import { actIn, blockedBy, type MembershipDecision, waitIn } from "./decision.ts";
 import { deleteVolume, waitingForVolume } from "./delete-volume.ts";
-import { type MembershipView, namesOf, normalEvent, type ViewMember } from "./membership-view.ts";
+import { type MembershipView, normalEvent, type ViewMember } from "./membership-view.ts";
 import { lostMembers } from "./replace.ts";
 import {
   becauseOf,
@@ -19,18 +18,7 @@ import {
   waitsForScaling,
 } from "./replacement-obstacles.ts";
 import { cancelRemoval, cleanUpAfterRemoval, moveLeadership, removeVoter } from "./scale-in.ts";
-
-/**
- * Before a member is replaced, the other members must pass a scrub (a full check of their
- * stored data). The results stay valid for this long after the request, plus the time that the
- * slowest scrub took.
- */
-const RESULT_VALID_MS = 600_000;
-/**
- * The minimum time between two rounds of scrubs (full checks of the members' stored data), so that
- * a scrub which fails at once does not cause a busy loop.
- */
-const SCRUB_AGAIN_MS = 60_000;
+import { awaitScrubs, requestIdsOf, startScrubs } from "./scrubs.ts";
 
 /**
  * Begins the most urgent replacement that nothing prevents. The other voters scrub (fully check)
@@ -120,7 +108,7 @@ export function continueGuardedReplacement(
     return mayPause ? { ...obstacle, phase: "Scrubbing" } : cancelRemoval(obstacle.message);
   }
   return (
-    awaitScrubs(view, { operation, request, member }) ??
+    awaitRequestedScrubs(view, { operation, request, member }) ??
     (member.node.nodeId === view.leader.nodeId
       ? moveLeadership(view, member)
       : removeVoter(view, member))
@@ -145,7 +133,7 @@ function newRequest(view: MembershipView, { nodeID }: ViewMember): ScrubRequest 
  * Returns the next step towards having every other voter pass the requested scrub (a full check of
  * its stored data), or null once all of them have recently passed it.
  */
-function awaitScrubs(
+function awaitRequestedScrubs(
   view: MembershipView,
   replacement: {
     readonly operation: RemoveMemberOperation;
@@ -170,55 +158,14 @@ function awaitScrubs(
   ) {
     return scrubAgain("the spec or the members have changed");
   }
-  const others = votersToScrub(view, member).map((voter) => ({
-    voter,
-    ...progressOf(view, voter, request),
-  }));
-  const idle = others.find(({ isRunning, result }) => !isRunning && result === null)?.voter;
-  const pod = idle === undefined ? null : view.podOf(idle);
-  if (pod !== null) {
-    const node = { podName: pod.name, adminAddress: pod.adminAddress };
-    return actIn(
-      "Scrubbing",
-      { kind: "startScrub", node, id: request.id },
-      `asking ${pod.name} to scrub its data ${before}`,
-    );
-  }
-  const pending = others.filter(({ result }) => result === null).map(({ voter }) => voter);
-  if (pending.length > 0) {
-    return waitIn("Scrubbing", `waiting for the scrub of ${namesOf(pending)} ${before}`);
-  }
-  const failed = others.filter(({ result }) => result?.passed !== true).map(({ voter }) => voter);
-  if (failed.length > 0) {
-    const why = `the scrub of ${namesOf(failed)} did not pass`;
-    return view.hasPassedSince(request.requestedAt, SCRUB_AGAIN_MS)
-      ? scrubAgain(why)
-      : waitIn("Scrubbing", `${why}, and is repeated ${before}`);
-  }
-  const results = others.flatMap(({ result }) => result ?? []);
-  return areOutdated(results, request, view.nowMs) ? scrubAgain("their results are too old") : null;
-}
-
-function progressOf(
-  view: MembershipView,
-  voter: ViewMember,
-  { id }: ScrubRequest,
-): { readonly isRunning: boolean; readonly result: NodeScrub | null } {
-  const { runningScrub, lastScrub } = view.nodeOf(voter)?.integrity ?? {};
-  return {
-    isRunning: runningScrub?.ids.includes(id) === true,
-    result: lastScrub?.ids.includes(id) === true ? lastScrub : null,
-  };
-}
-
-/**
- * Whether the results of the scrubs (full checks of the members' stored data) are too old to
- * justify removing a member. The time since the request is measured on the operator's clock, and
- * the duration of each scrub on its member's clock, so clock skew does no harm.
- */
-function areOutdated(results: readonly NodeScrub[], request: ScrubRequest, nowMs: number): boolean {
-  const seconds = results.map((scrub) => scrub.finishedAtSeconds - scrub.startedAtSeconds);
-  return nowMs - Date.parse(request.requestedAt) > Math.max(0, ...seconds) * 1000 + RESULT_VALID_MS;
+  const scrubs = { voters: votersToScrub(view, member), phase: "Scrubbing", before } as const;
+  return awaitScrubs(view, {
+    ...scrubs,
+    requestedAtMs: (scrub, pod) =>
+      requestIdsOf(scrub, pod).includes(request.id) ? Date.parse(request.requestedAt) : null,
+    start: (voters) => startScrubs(view, { ...scrubs, voters }, request.id),
+    repeat: scrubAgain,
+  });
 }
 
 /**

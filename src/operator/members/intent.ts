@@ -69,8 +69,7 @@ export type DiscardVolumeStep = Omit<DeleteVolumeStep, "kind"> & {
 
 export type StartScrubStep = {
   readonly kind: "startScrub";
-  readonly node: NodeTarget;
-  readonly id: string;
+  readonly scrubs: readonly { readonly node: NodeTarget; readonly id: string }[];
 };
 
 /** The kinds of operator actions that are calls to the Raft leader. */

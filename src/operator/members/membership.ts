@@ -102,7 +102,8 @@ function startNextChange(view: MembershipView): MembershipDecision {
     victim === null
       ? startGrowth(view)
       : (whyExtraMemberStays(view, victim) ?? startRemoval(view, victim));
-  return scaling.kind === "act" ? scaling : (replacement ?? scaling);
+  const isScrubbing = victim !== null && scaling.kind === "wait";
+  return scaling.kind === "act" || isScrubbing ? scaling : (replacement ?? scaling);
 }
 
 /** Adds a member if the cluster lacks one, or needs an extra one for a change of its volumes. */

@@ -1,11 +1,14 @@
+import type { NodeScrub } from "../admin/node-integrity.ts";
 import type { AbandonedStatus, RemoveMemberOperation } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
+import type { PodObservation } from "../facts/host.ts";
 import { actIn, blockedBy, waitIn } from "./decision.ts";
 import type { Blocked, MembershipDecision } from "./decision.ts";
 import { deleteVolume } from "./delete-volume.ts";
 import { majorityOf, namesOf, normalEvent } from "./membership-view.ts";
 import type { MembershipView, ViewMember } from "./membership-view.ts";
 import { lostMembers } from "./replace.ts";
+import { awaitScrubs, requestIdsOf, startScrubs } from "./scrubs.ts";
 import type { LeaderStep } from "./intent.ts";
 
 /**
@@ -13,23 +16,35 @@ import type { LeaderStep } from "./intent.ts";
  * anyway. The leader then steps down when its removal is committed, which causes an election.
  */
 const TRANSFER_PATIENCE_MS = 60_000;
+/**
+ * The id of a scrub for scaling in is this prefix and the time of the request. The members report
+ * that id with their results, so the status needs no record that outlasts a single removal.
+ */
+const SCRUB_PREFIX = "scale-in-";
+
+/** Chooses the voter to remove when scaling in. */
+export function victimOf(view: MembershipView): ViewMember | null {
+  return inOrderOfRemoval(view)[0] ?? null;
+}
 
 /**
- * Chooses the voter to remove when scaling in. A StatefulSet can only remove pods at the ends of
- * its range, so this is the voter with the lowest ordinal if that ordinal is unknown or below the
- * wanted range, and otherwise the voter with the highest ordinal.
+ * A StatefulSet can only remove pods at the ends of its range. So the voters whose ordinals are
+ * unknown or below the wanted range leave first, and then the others from the highest ordinal down.
  */
-export function victimOf(view: MembershipView): ViewMember | null {
+function inOrderOfRemoval(view: MembershipView): readonly ViewMember[] {
   const voters = view.voters.toSorted((one, other) => one.ordinal - other.ordinal);
-  const [lowest] = voters;
   const [firstWanted = 0] = view.wantedOrdinals;
-  return lowest !== undefined && lowest.ordinal < firstWanted ? lowest : (voters.at(-1) ?? null);
+  return [
+    ...voters.filter(({ ordinal }) => ordinal < firstWanted),
+    ...voters.filter(({ ordinal }) => ordinal >= firstWanted).toReversed(),
+  ];
 }
 
 export function startRemoval(view: MembershipView, victim: ViewMember): MembershipDecision {
-  const block = blockOf(view, victim);
-  if (block !== null) {
-    return block;
+  // The scrubs come before the operation, which would hold up replacements for as long as they run.
+  const delay = blockOf(view, victim) ?? awaitRemainingScrubs(view, victim);
+  if (delay !== null) {
+    return delay;
   }
   const volume = view.volumeAt(victim.ordinal);
   const operation: RemoveMemberOperation = {
@@ -86,7 +101,48 @@ export function continueRemoval(
   if (victim.node.nodeId === view.leader.nodeId && !mayStillLead) {
     return moveLeadership(view, victim);
   }
-  return removeVoter(view, victim);
+  return awaitRemainingScrubs(view, victim) ?? removeVoter(view, victim);
+}
+
+/**
+ * Returns the next step towards a scrub (a full check of the stored data) of the voters that remain
+ * when the scaling has ended, or null if the victim may go. A dead victim could repair nothing, so
+ * its removal does not wait.
+ */
+function awaitRemainingScrubs(view: MembershipView, victim: ViewMember): MembershipDecision | null {
+  if (view.nodeOf(victim) === null && !view.isHeardFrom(victim)) {
+    return null;
+  }
+  const voters = inOrderOfRemoval(view)
+    .filter(({ nodeID }) => nodeID !== victim.nodeID)
+    .slice(-view.target)
+    // A member that reports nothing about its integrity cannot scrub.
+    .filter((voter) => view.nodeOf(voter)?.integrity !== undefined)
+    .toReversed();
+  const scrubs = { voters, phase: null, before: `before ${victim.podName} is removed` };
+  // All voters begin together, or the results of long scrubs could keep expiring in turn.
+  const start = (): MembershipDecision => startScrubs(view, scrubs, SCRUB_PREFIX + view.nowMs);
+  return awaitScrubs(view, {
+    ...scrubs,
+    requestedAtMs: (scrub, pod) => requestTimeOf(scrub, pod, view.nowMs),
+    start,
+    repeat: start,
+  });
+}
+
+/**
+ * Returns when a scrub was requested, or null if that was before the pod's process started. Only
+ * the member's clock tells the time of a regular scrub, or of one by `raftctl check`. If that clock
+ * is wrong, the operator asks for another scrub, which is timed by its own clock.
+ */
+function requestTimeOf(scrub: NodeScrub, pod: PodObservation, nowMs: number): number | null {
+  const own = requestIdsOf(scrub, pod).findLast((id) => id.startsWith(SCRUB_PREFIX));
+  if (own !== undefined) {
+    return Number(own.slice(SCRUB_PREFIX.length));
+  }
+  const startedMs = scrub.startedAtSeconds * 1000;
+  const isOfThisProcess = pod.runsSince !== null && startedMs > Date.parse(pod.runsSince);
+  return isOfThisProcess && startedMs <= nowMs ? startedMs : null;
 }
 
 export function removeVoter(view: MembershipView, victim: ViewMember): MembershipDecision {

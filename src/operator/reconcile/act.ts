@@ -188,10 +188,12 @@ async function execute(
     case "deleteWorkload":
       return host.deleteWorkload(cluster, signal);
     case "startScrub":
-      return admin.startScrub(await targetOf(step.node, host, request), step.id, {
-        deadlineMs,
-        signal,
-      });
+      await Promise.all(
+        step.scrubs.map(async ({ node, id }) =>
+          admin.startScrub(await targetOf(node, host, request), id, { deadlineMs, signal }),
+        ),
+      );
+      return;
     case "discardVolume":
     case "deleteVolume":
       recordEvents(host, cluster, [

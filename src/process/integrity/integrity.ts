@@ -131,7 +131,7 @@ export class Integrity implements IntegrityPort {
       status: () => this.#node().node.status(),
       hashAt: (index, call) => this.hashAt(index, call),
       report: (report) => this.report(report),
-      whenScrubEnds: async () => await this.#scrubber?.whenScrubEnds(),
+      whenScrubEnds: () => this.whenScrubEnds(),
     });
     const { checks } = storage;
     if (checks === undefined) {
@@ -287,6 +287,10 @@ export class Integrity implements IntegrityPort {
     if (this.#notes.current.lastScrub?.ids.includes(id) !== true) {
       this.#scrubber.start(id);
     }
+  }
+
+  async whenScrubEnds(): Promise<void> {
+    await this.#scrubber?.whenScrubEnds();
   }
 
   startComparison(id: string): void {

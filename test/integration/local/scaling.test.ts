@@ -15,6 +15,7 @@ const OUT_STEPS = [
   "end-operation",
 ];
 const IN_STEPS = [
+  "start-scrub",
   "reserve-removal",
   "ensure",
   "transfer-leadership",

@@ -1394,9 +1394,9 @@ mutants:
     edits:
       - file: src/operator/members/scale-in.ts
         before: |-
-          ? lowest : (voters.at(-1) ?? null);
+          ordinal >= firstWanted).toReversed(),
         after: |-
-          ? lowest : (voters.at(0) ?? null);
+          ordinal >= firstWanted),
   - name: any-claim-deleted
     group: operator
     rule: "only the claim of the removed member is deleted, and only by policy"

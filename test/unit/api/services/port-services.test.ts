@@ -50,6 +50,7 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
     integrity: {
       status: refuse("the checks were asked"),
       startScrub: refuse("the checks were asked"),
+      whenScrubEnds: refuse("the checks were asked"),
       startComparison: refuse("the checks were asked"),
       fetchValues: refuse("the checks were asked"),
       hashAt: refuse("the checks were asked"),

@@ -55,6 +55,7 @@ const STEPS: Readonly<Record<ChangeName, readonly string[]>> = {
     "end-operation",
   ],
   "scale in": [
+    "start-scrub",
     "reserve-removal",
     "ensure",
     "transfer-leadership",
