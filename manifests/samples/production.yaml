@@ -19,9 +19,6 @@ spec:
           maxSkew: 1
           minDomains: 3
           whenUnsatisfiable: DoNotSchedule
-          labelSelector:
-            matchLabels:
-              raft.crabmq.io/cluster: prod # This must be the name of the cluster.
 
   # The memory request equals the limit, because a member sizes its caches by the limit.
   # There is no CPU limit, because throttling causes leader elections.

@@ -17,7 +17,7 @@ export function zonalCluster(
   spec: Readonly<Record<string, unknown>>,
 ): unknown {
   const sample = readFileSync(join(root, "manifests/samples/production.yaml"), "utf8");
-  const [production] = parseAllDocuments(sample.replaceAll(/: prod\b/g, `: ${cluster.name}`));
+  const [production] = parseAllDocuments(sample);
   const podTemplate: unknown = production?.toJS().spec.podTemplate;
   return raftCluster(cluster, testCluster === null ? spec : { podTemplate, ...spec });
 }

@@ -38,6 +38,20 @@ const USER_ID = 65532;
 export const DATA_PATH = "/data";
 export const TLS_PATH = "/etc/raft/tls";
 
+const SPREAD_OVER_NODES: Affinity = {
+  podAntiAffinity: {
+    preferredDuringSchedulingIgnoredDuringExecution: [
+      { weight: 100, podAffinityTerm: { topologyKey: "kubernetes.io/hostname" } },
+    ],
+  },
+};
+
+const SPREAD_OVER_ZONES: TopologySpreadConstraint = {
+  maxSkew: 1,
+  topologyKey: "topology.kubernetes.io/zone",
+  whenUnsatisfiable: "ScheduleAnyway",
+};
+
 export interface PodTemplate {
   readonly metadata: {
     readonly labels: Readonly<Record<string, string>>;
@@ -84,7 +98,7 @@ function podSpec(cluster: RaftCluster, image: string): PodSpec {
   const nodes = onlyWhereImageRuns(
     {
       nodeSelector: scheduling?.nodeSelector ?? {},
-      affinity: scheduling?.affinity ?? spreadOverNodes(name),
+      affinity: avoidingOwnPods(scheduling?.affinity ?? SPREAD_OVER_NODES, name),
     },
     { image, recorded: cluster.status?.nodeImages },
   );
@@ -116,9 +130,9 @@ function podSpec(cluster: RaftCluster, image: string): PodSpec {
       priorityClassName: scheduling?.priorityClassName,
     }),
     ...(nodes.affinity && { affinity: nodes.affinity }),
-    topologySpreadConstraints: (
-      scheduling?.topologySpreadConstraints ?? [spreadOverZones(name)]
-    ).map(withoutUncountedPods),
+    topologySpreadConstraints: (scheduling?.topologySpreadConstraints ?? [SPREAD_OVER_ZONES]).map(
+      (constraint) => withoutUncountedPods(withSelector(constraint, name)),
+    ),
     containers: [nodeContainer(cluster, image)],
     volumes: [
       {
@@ -254,29 +268,41 @@ function probes(): Partial<Container> {
   };
 }
 
-function spreadOverNodes(clusterName: string): Affinity {
-  return {
-    podAntiAffinity: {
-      preferredDuringSchedulingIgnoredDuringExecution: [
-        {
-          weight: 100,
-          podAffinityTerm: {
-            topologyKey: "kubernetes.io/hostname",
-            labelSelector: { matchLabels: selectorLabels(clusterName) },
-          },
-        },
-      ],
-    },
-  };
+/**
+ * Makes a rule without a selector apply to the cluster's own pods, so that a copy of the spec under
+ * another name keeps its spread. Kubernetes would apply such a rule to no pod at all.
+ */
+function withSelector<Rule extends Pick<TopologySpreadConstraint, "topologyKey" | "labelSelector">>(
+  rule: Rule,
+  clusterName: string,
+): Rule {
+  const { labelSelector = { matchLabels: selectorLabels(clusterName) } } = rule;
+  return { ...rule, labelSelector };
 }
 
-function spreadOverZones(clusterName: string): TopologySpreadConstraint {
-  return {
-    maxSkew: 1,
-    topologyKey: "topology.kubernetes.io/zone",
-    whenUnsatisfiable: "ScheduleAnyway",
-    labelSelector: { matchLabels: selectorLabels(clusterName) },
+/** Gives a selector to each term of the pod anti-affinity that has none. */
+function avoidingOwnPods(affinity: Affinity, clusterName: string): Affinity {
+  if (affinity.podAntiAffinity === undefined) {
+    return affinity;
+  }
+  const {
+    requiredDuringSchedulingIgnoredDuringExecution: required,
+    preferredDuringSchedulingIgnoredDuringExecution: preferred,
+  } = affinity.podAntiAffinity;
+  const podAntiAffinity = {
+    ...(required && {
+      requiredDuringSchedulingIgnoredDuringExecution: required.map((term) =>
+        withSelector(term, clusterName),
+      ),
+    }),
+    ...(preferred && {
+      preferredDuringSchedulingIgnoredDuringExecution: preferred.map((one) => ({
+        ...one,
+        podAffinityTerm: withSelector(one.podAffinityTerm, clusterName),
+      })),
+    }),
   };
+  return { ...affinity, podAntiAffinity };
 }
 
 /** Makes a constraint ignore the pods that the operator has marked because they will not stay. */
@@ -286,8 +312,5 @@ function withoutUncountedPods(constraint: TopologySpreadConstraint): TopologySpr
     ...(labelSelector?.matchExpressions ?? []),
     { key: UNCOUNTED_LABEL, operator: "DoesNotExist" },
   ];
-  // A constraint without a selector counts no pod at all.
-  return labelSelector === undefined
-    ? constraint
-    : { ...constraint, labelSelector: { ...labelSelector, matchExpressions } };
+  return { ...constraint, labelSelector: { ...labelSelector, matchExpressions } };
 }

@@ -1,5 +1,4 @@
 import type { Condition, RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
-import { selectorLabels } from "../../../../src/operator/crd/names.ts";
 import {
   REPLACE_MEMBER,
   replaceRequestText,
@@ -7,7 +6,6 @@ import {
 import { PLACES_MAX } from "../options.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
-import { KEY } from "./api-state.ts";
 import type { KubeApi } from "./kube-api.ts";
 import type { Pods } from "./pods.ts";
 import { machineName, zoneNames } from "./scheduler.ts";
@@ -26,7 +24,6 @@ export const STRICT_PLACEMENT: NonNullable<RaftClusterSpec["podTemplate"]> = {
         maxSkew: 1,
         minDomains: 3,
         whenUnsatisfiable: "DoNotSchedule",
-        labelSelector: { matchLabels: selectorLabels(KEY.name) },
       },
     ],
   },
