@@ -2244,6 +2244,16 @@ spec:
                     message:
                       description: What the rotation is waiting for, or why it has ended.
                       type: string
+                certificatesIssued:
+                  description: True once the members have had a certificate. From then on, only a rotation replaces a CA.
+                  type: boolean
+                missingSecrets:
+                  description: The Secrets with a CA or the admin token that are gone. The operator waits until they are put back, or replaced by a rotation.
+                  type: array
+                  x-kubernetes-list-type: atomic
+                  maxItems: 3
+                  items:
+                    type: string
                 supportsStartOrdinal:
                   description: True if Kubernetes lets the StatefulSet's pods begin above ordinal 0, so that they can skip abandoned volumes. It is only set after a recovery or a restore in place.
                   type: boolean

@@ -1546,6 +1546,21 @@ spec:
               {{ $labels.namespace }}` at once. Scale to at least three members. Then delete the
               affected pods one at a time, each while all other members are ready.
             runbook_url: docs/reference/alerts.md#raftclaimdeleted
+        - alert: RaftSecretMissing
+          expr: max by (namespace, raftcluster, secret) (raft_operator_secret_missing) == 1
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: A Secret with a CA or the admin token is missing
+            description: >-
+              The Secret {{ $labels.secret }} of RaftCluster {{ $labels.namespace }}/{{
+              $labels.raftcluster }} is missing. The operator repairs nothing, and a member that
+              restarts may not come back. Put the Secret back from a copy, or replace all credentials
+              with `kubectl raft rotate all --skip-client-wait --cluster {{ $labels.raftcluster }}
+              --namespace {{ $labels.namespace }}`, which locks out the clients until they have the
+              new ones.
+            runbook_url: docs/reference/alerts.md#raftsecretmissing
         - alert: RaftZonesUnbalanced
           expr: max by (namespace, raftcluster) (raft_operator_cluster_condition{condition="ZonesBalanced", status="False"}) == 1
           for: 30m

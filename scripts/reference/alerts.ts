@@ -79,6 +79,15 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "[Save a snapshot, and have the member replaced](../operating/something-is-lost.md#rescue-a-deleted-claim).",
       ],
     },
+    RaftSecretMissing: {
+      when: "`status.missingSecrets` names a Secret",
+      meaning:
+        "The Secret that the label `secret` names was deleted. The running members keep serving, but the operator repairs nothing, and a member that restarts may not come back.",
+      steps: [
+        "Do not delete or drain any pod of the cluster yet.",
+        "[Put the Secret back, or replace the credentials](../operating/rotating-credentials.md#if-a-secret-is-missing).",
+      ],
+    },
     RaftZonesUnbalanced: {
       when: "the condition `ZonesBalanced` is False",
       meaning: "The cluster works, but the loss of one zone would cost its quorum.",

@@ -87,6 +87,10 @@ const IdentityMismatch: ReasonText = [
   "A volume belongs to another cluster or another member. The operator changes no members while this lasts.",
   "Put the right volume back for the pod that the message names. If the message says that the cluster is abandoned, delete nothing, and [recover](../operating/something-is-lost.md#recover-from-a-lost-quorum) or [restore](../operating/restore.md) it.",
 ];
+const SecretMissing: ReasonText = [
+  "A Secret with a CA or the admin token is gone. The running members keep serving, but the operator repairs nothing, and a member that restarts may not come back.",
+  "[Put the Secret back, or replace the credentials](../operating/rotating-credentials.md#if-a-secret-is-missing).",
+];
 const VolumeLost: ReasonText = [
   "So many voters have empty volumes that the others are not a majority. The operator therefore cannot replace them.",
   "Bring the volumes back, or recover from [a surviving member](../operating/something-is-lost.md#recover-from-a-lost-quorum) or [a backup](../operating/restore.md).",
@@ -132,6 +136,7 @@ const MembersTooOld: ReasonText = [
 const DEGRADED_AND_STALLED = {
   MembersTooOld,
   ClaimDeleted,
+  SecretMissing,
   IdentityMismatch,
   VolumeLost,
   MemberDiverged,
@@ -194,6 +199,7 @@ export const CLUSTER_CONDITIONS: {
         BootstrapPending,
         IdentityMismatch,
         VolumeLost,
+        SecretMissing,
         StepFailed,
         ...SPEC_CHANGES,
         ...MEMBER_CHANGES,

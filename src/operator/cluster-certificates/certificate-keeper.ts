@@ -19,12 +19,14 @@ import {
 import { expiryWarning, isCaRenewalDue, isRenewalDue } from "./validity.ts";
 import { type CaChange, heldChain, heldUntilMs } from "./ca-change.ts";
 import { type ClientTrust, readClientTrust } from "./client-authorities.ts";
-import { orProblem, type Problem } from "./problem.ts";
+import { missingSecret, orProblem, type Problem } from "./problem.ts";
 import type { UserCertificateState } from "./user-certificates.ts";
 import type { Credential, RaftCluster } from "../crd/api-types.ts";
 import type { CertificateStore, StoredCertificates } from "./certificate-store.ts";
-import { podHost } from "../crd/names.ts";
+import { authoritySecretName, podHost } from "../crd/names.ts";
 import { hasProvidedCertificates } from "../crd/provided-certificates.ts";
+import { credentialsOf } from "../../tls/certificate-folder.ts";
+import { establishedCas } from "../crd/credential-secrets.ts";
 
 /** The state of a cluster's TLS certificates, as reported in the RaftCluster's status. */
 export interface CertificateState {
@@ -76,6 +78,8 @@ interface KeptCluster {
   readonly members: MemberCertificates;
   /** The CA that a rotation introduces, in PEM. It is trusted beside the cluster's own CA. */
   readonly nextCa?: string;
+  /** The credentials whose Secrets were found missing. No CA is created in their place. */
+  readonly missing?: readonly Credential[];
 }
 
 interface Kept {
@@ -101,7 +105,10 @@ export async function keepCertificates(
   const { cluster, members } = request;
   const stored = await store.read(cluster, signal);
   const held = heldChain(cluster, { stored, nowMs });
-  const facts = { ...dependencies, stored, held };
+  // Without the members' certificate, nothing could keep a lost CA trusted beside a new one.
+  const isRemembered = held !== null || (stored !== null && credentialsOf(stored) !== null);
+  const awaited = [...(request.missing ?? []), ...(isRemembered ? [] : establishedCas(cluster))];
+  const facts = { ...dependencies, stored, held, awaited };
   const read = await orProblem(readSource(request, facts, signal), signal);
   const trust = await readClientTrust(cluster, facts, signal);
   const wanted = unlessClientCasAreNeeded(read, trust, stored);
@@ -240,6 +247,8 @@ interface SourceFacts {
   readonly store: CertificateStore;
   readonly stored: StoredCertificates | null;
   readonly held: ReturnType<typeof heldChain>;
+  /** The CAs that must not be created if their Secrets are missing. */
+  readonly awaited: readonly Credential[];
   readonly nowMs: number;
 }
 
@@ -276,19 +285,23 @@ async function readSource(
 }
 
 /**
- * Uses the cluster's own CA as the source of certificates. The CA is created if it is missing. A
+ * Uses the cluster's own CA as the source of certificates, and creates the first one. A
  * renewal keeps its key, because clients such as vCluster read `ca.crt` only when they start, and
  * would refuse the members as soon as a new key had signed their certificate.
  */
 async function readCa(
   { cluster, nextCa = "" }: KeptCluster,
-  { store, stored, held, nowMs, names }: SourceFacts & { readonly names: CertificateNames },
+  facts: SourceFacts & { readonly names: CertificateNames },
   signal: AbortSignal,
 ): Promise<Source> {
+  const { store, stored, held, awaited, nowMs, names } = facts;
   let ca = await store.readCa(cluster, signal);
   const [root] = ca === null ? [] : readCertificates(ca.certificate);
   if (ca === null || root === undefined || isCaRenewalDue(root, nowMs)) {
     const intact = ca && intactCa(ca);
+    if (intact === null && awaited.includes("members-ca")) {
+      throw missingSecret(authoritySecretName(cluster.metadata.name));
+    }
     if (intact === null && held !== null) {
       // The rotation that this begins brings the new CA. Until then, the Secret can be put back.
       return { kind: "found", desired: { roots: "", leaf: "keep" }, ca: null, names };

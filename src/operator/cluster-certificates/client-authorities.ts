@@ -1,6 +1,6 @@
 import { writeCertificates } from "../../tls/pem.ts";
 import { isUsersCa } from "../../tls/revoked-names.ts";
-import type { RaftCluster } from "../crd/api-types.ts";
+import type { Credential, RaftCluster } from "../crd/api-types.ts";
 import {
   type CertificateStore,
   ISSUED_NAMES_KEY,
@@ -27,6 +27,7 @@ export interface ClientTrust {
 interface TrustFacts {
   readonly store: CertificateStore;
   readonly stored: StoredCertificates | null;
+  readonly awaited: readonly Credential[];
   readonly nowMs: number;
 }
 
@@ -62,7 +63,8 @@ export async function readClientTrust(
   const lacksGiven = given.kind === "problem";
   const usable = { ...(!lacksGiven && given), ...(other.kind === "found" && other) };
   const combine = (): Promise<Combined> => withUsersCa(cluster, { ...facts, ...usable }, signal);
-  if (stored === null) {
+  // Files that were emptied must not be written anew without a CA that clients rely on.
+  if (stored === null || (!stored.clientAuthorities && facts.awaited.includes("users-ca"))) {
     return { ...(await combine()), problem: unusable?.problem ?? null, lacksGiven };
   }
   const found = unusable ?? (await orProblem(combine(), signal));

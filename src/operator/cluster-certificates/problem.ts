@@ -18,3 +18,7 @@ export async function orProblem<T>(reading: Promise<T>, signal: AbortSignal): Pr
     throw error;
   }
 }
+
+export function missingSecret(name: string): HostError {
+  return new HostError(`the Secret ${name} is missing`, { code: "NOT_FOUND", what: name });
+}

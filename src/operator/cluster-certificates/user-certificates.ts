@@ -2,7 +2,7 @@ import { findChainProblem } from "../../tls/chain.ts";
 import { credentialsOf } from "../../tls/certificate-folder.ts";
 import { type Certificate, readCertificates, writeCertificates } from "../../tls/pem.ts";
 import { isUsersCa, type RevokedName, USERS_CA_NAME } from "../../tls/revoked-names.ts";
-import type { RaftCluster } from "../crd/api-types.ts";
+import type { Credential, RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { userSecretName, usersSecretName } from "../crd/names.ts";
 import { rotationForUsers } from "../crd/rotation.ts";
@@ -14,6 +14,7 @@ import { BACKDATED_MS } from "./lifetimes.ts";
 import type { MemberReport } from "./plan-certificates.ts";
 import { isCaRenewalDue, isRenewalDue } from "./validity.ts";
 import { hasUsers, isInitialized } from "../crd/access.ts";
+import { missingSecret } from "./problem.ts";
 
 interface Dependencies {
   readonly store: CertificateStore;
@@ -33,14 +34,23 @@ export function needsUsersCa(cluster: RaftCluster): boolean {
  * renewed while the cluster needs it. It is only trusted for client certificates, never for
  * members or servers. `trusted` also contains the earlier CAs, whose certificates stay valid.
  * If the Secret is lost, those are found among the CAs that are `inUse` at the members.
+ *
+ * @throws HostError if the Secret is lost and `awaited`.
  */
 export async function keepUsersCa(
   cluster: RaftCluster,
-  { store, nowMs, inUse = [] }: Dependencies & { readonly inUse?: readonly Certificate[] },
+  facts: Dependencies & {
+    readonly inUse?: readonly Certificate[];
+    readonly awaited?: readonly Credential[];
+  },
   signal: AbortSignal,
 ): Promise<(CertificateFiles & { readonly isReplacement?: boolean }) | null> {
+  const { store, nowMs, inUse = [], awaited = [] } = facts;
   const secretName = usersSecretName(cluster.metadata.name);
   const found = await readPair(cluster, secretName, store, signal);
+  if (found === null && awaited.includes("users-ca")) {
+    throw missingSecret(secretName);
+  }
   const [root] = found === null ? [] : readCertificates(found.certificate);
   const isDue = root === undefined || isCaRenewalDue(root, nowMs);
   if (!needsUsersCa(cluster) || !isDue) {

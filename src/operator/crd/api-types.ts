@@ -593,6 +593,10 @@ export interface RaftClusterStatus {
   readonly recovery?: RecoveryStatus;
   readonly restore?: RestoreStatus;
   readonly rotation?: RotationStatus;
+  /** True once the members have had a certificate. From then on, only a rotation replaces a CA. */
+  readonly certificatesIssued?: true;
+  /** The Secrets with a CA or the admin token that the operator is waiting for. */
+  readonly missingSecrets?: readonly string[];
   readonly abandoned?: AbandonedStatus;
   /**
    * True once a StatefulSet has shown that the platform lets its pods begin above ordinal 0. It is

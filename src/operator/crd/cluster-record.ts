@@ -1,8 +1,9 @@
 import { listAt, textAt } from "../../utils/json.ts";
 import type { ClusterEvent, RaftCluster } from "./api-types.ts";
-import { authoritySecretName, claimName, tokenSecretName, usersSecretName } from "./names.ts";
+import { ownCredentials, secretsOf } from "./credential-secrets.ts";
+import { claimName, rotationSecretName } from "./names.ts";
 import { originalOf } from "./record.ts";
-import { whyNotRotatable } from "./rotation.ts";
+import { activeRotation } from "./rotation.ts";
 import { hashOf } from "./template-hash.ts";
 
 /** What a copy of a RaftCluster needs to find its cluster again. */
@@ -41,9 +42,8 @@ export function clusterRecordOf(cluster: RaftCluster): ClusterRecord | null {
     ...(image === undefined ? {} : { image }),
     ...(restore === undefined ? {} : { restore }),
     secrets: [
-      tokenSecretName(name),
-      ...(whyNotRotatable(cluster, "members-ca") === null ? [authoritySecretName(name)] : []),
-      ...(whyNotRotatable(cluster, "users-ca") === null ? [usersSecretName(name)] : []),
+      ...secretsOf(cluster, ownCredentials(cluster)),
+      ...(activeRotation(cluster) === null ? [] : [rotationSecretName(name)]),
     ],
     claims: [...ordinals].sort((one, other) => one - other).map((at) => claimName(name, at)),
   };

@@ -202,9 +202,17 @@ export function retainedSecretNames(clusterName: string): readonly string[] {
   return [tokenSecretName, authoritySecretName, usersSecretName].map((name) => name(clusterName));
 }
 
+/** The key of the new credentials in the Secret of a rotation. */
+export const PENDING_KEY = "pending.json";
+
 /** Returns the name of the Secret with the new credentials of a rotation. No pod mounts it. */
 export function rotationSecretName(clusterName: string): string {
   return `${clusterName}-rotation`;
+}
+
+/** Returns the names of the retained Secrets, and of the one that a rotation adds to them. */
+export function keptSecretNames(clusterName: string): readonly string[] {
+  return [...retainedSecretNames(clusterName), rotationSecretName(clusterName)];
 }
 
 /** Returns the name of the Secret with this user's client certificate. */

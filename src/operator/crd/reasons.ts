@@ -15,6 +15,7 @@ export function copied(reason: string): CopiedReason {
 
 /** The reasons of the status condition Degraded, with the most serious first. */
 export const DEGRADED_REASONS = [
+  "SecretMissing",
   "IdentityMismatch",
   "VolumeLost",
   "MemberDiverged",
@@ -87,6 +88,7 @@ export interface ClusterReasons {
       | "AdminUnreachable"
       | "AppSecretMissing"
       | "BootstrapPending"
+      | "SecretMissing"
       | "IdentityMismatch"
       | "VolumeLost"
       | "StepFailed"

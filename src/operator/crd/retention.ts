@@ -1,5 +1,6 @@
 import type { TlsPolicy } from "../../tls/policy.ts";
-import type { AuthMode, RaftCluster, RaftClusterStatus } from "./api-types.ts";
+import type { AuthMode, RaftCluster, RaftClusterStatus, RotationStatus } from "./api-types.ts";
+import { activeRotation } from "./rotation.ts";
 
 /** Who may connect. The volumes know that too, so this is only needed once they are lost. */
 export interface RetainedAccess {
@@ -9,7 +10,7 @@ export interface RetainedAccess {
 
 /** What is kept of a cluster's status, so that a later RaftCluster on its volumes can continue. */
 export interface RetainedStatus
-  extends Pick<RaftClusterStatus, "compaction" | "metricsKey" | "abandoned"> {
+  extends Pick<RaftClusterStatus, "compaction" | "metricsKey" | "abandoned" | "rotation"> {
   /** Every id that the cluster has had. A recovery or a restore gives it a new one. */
   readonly clusterIDs: readonly string[];
   readonly access?: RetainedAccess;
@@ -62,6 +63,7 @@ export function retainedOf(
 ): RetainedStatus {
   const { compaction = before?.compaction, abandoned = before?.abandoned } = status ?? {};
   const metricsKey = status?.metricsKey ?? before?.metricsKey;
+  const rotation = status?.rotation ? lastingPart(status.rotation) : before?.rotation;
   const policy = status?.tls?.policy;
   const access = {
     ...before?.access,
@@ -76,15 +78,33 @@ export function retainedOf(
     ...(compaction === undefined ? {} : { compaction }),
     ...(metricsKey === undefined ? {} : { metricsKey }),
     ...(abandoned === undefined ? {} : { abandoned }),
+    ...(rotation === undefined ? {} : { rotation }),
   };
+}
+
+/** Leaves out what changes within a phase, so that the record is written once for each phase. */
+function lastingPart(rotation: RotationStatus): RotationStatus {
+  const { continuesAt: _deadline, unfinished = [], ...rest } = rotation;
+  const isActive = activeRotation({ status: { rotation } }) !== null;
+  const message = isActive ? "the rotation of the earlier RaftCluster continues" : rest.message;
+  return { ...rest, unfinished, message };
+}
+
+/** Returns the rotation of the credentials that a resource has taken over, if there was one. */
+export function retainedRotationFor(
+  retained: RetainedStatus | undefined,
+  status: RaftClusterStatus | undefined,
+): RotationStatus | undefined {
+  const isOwn = clusterIdsIn(status).some((id) => retained?.clusterIDs.includes(id));
+  return isOwn ? retained?.rotation : undefined;
 }
 
 /** Returns the status fields that were kept for the cluster with this id, which may be none. */
 export function retainedFor(
   retained: RetainedStatus | undefined,
   clusterId: string,
-): Omit<RetainedStatus, "clusterIDs" | "access"> {
-  const { clusterIDs = [], access: _noField, ...fields } = retained ?? {};
+): Omit<RetainedStatus, "clusterIDs" | "access" | "rotation"> {
+  const { clusterIDs = [], access: _noField, rotation: _resumed, ...fields } = retained ?? {};
   return clusterIDs.includes(clusterId) ? fields : {};
 }
 

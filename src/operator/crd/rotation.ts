@@ -25,6 +25,15 @@ export const ROTATION_STEPS: readonly RotationPhase[] = [
   "Revoking",
 ];
 
+export const ROTATION_PHASES: readonly RotationPhase[] = [
+  ...ROTATION_STEPS,
+  "Complete",
+  "Cancelled",
+  "Failed",
+];
+
+export const STILL_VALID = "the old credentials may stay valid until another rotation completes";
+
 /** The value of the annotation, which is written as JSON. */
 export interface RotationRequest {
   readonly id: string;
@@ -71,10 +80,8 @@ export function currentRequest(cluster: RaftCluster): RotationRequest | null {
 /** Returns the request for a rotation that has not begun yet, or null if there is none. */
 export function newRequest(cluster: RaftCluster): RotationRequest | null {
   const request = requestIn(cluster);
-  const last = cluster.status?.rotation;
-  return last === undefined || (request?.after === last.id && request.id !== last.id)
-    ? request
-    : null;
+  const lastId = cluster.status?.rotation?.id ?? "";
+  return request?.after === lastId && request.id !== lastId ? request : null;
 }
 
 /** Returns the rotation that is in progress, or null if there is none. */

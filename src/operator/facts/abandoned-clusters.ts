@@ -1,4 +1,4 @@
-import type { RaftCluster } from "../crd/api-types.ts";
+import type { RaftCluster, RaftClusterStatus } from "../crd/api-types.ts";
 
 /**
  * Parses the list of abandoned clusters (those replaced after losing their quorum), which has one
@@ -41,4 +41,15 @@ export const ABANDONED_REASON =
 /** Whether a member has stopped because it knows that its cluster is abandoned. */
 export function isAbandoned({ notReadyReason }: { readonly notReadyReason: string }): boolean {
   return notReadyReason.startsWith(ABANDONED_REASON);
+}
+
+/**
+ * Returns the ids of all clusters that were replaced after losing their quorum, including one that
+ * is being replaced right now, although that recovery may still be cancelled.
+ */
+export function abandonedClusters({ abandoned, recovery }: RaftClusterStatus): readonly string[] {
+  return [
+    ...(abandoned?.clusterIDs ?? []),
+    ...(recovery === undefined ? [] : [recovery.abandonedClusterID]),
+  ];
 }

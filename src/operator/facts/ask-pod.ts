@@ -56,7 +56,7 @@ export async function askSecurely(
       return last;
     }
   }
-  const reason = "it must be reached by TLS, and the operator has no certificate for that yet";
+  const reason = "it must be reached by TLS, and the operator has no certificate for that";
   return last ?? { report: { kind: "unreachable", reason } };
 }
 
@@ -103,7 +103,7 @@ async function askPod(
 ): Promise<NodeReport> {
   const { token, security, claimBytes, ...request } = options;
   if (token === null) {
-    return { kind: "unreachable", reason: "the admin token does not exist yet" };
+    return { kind: "unreachable", reason: "the admin token does not exist" };
   }
   try {
     const target = { address: pod.adminAddress, token, security };

@@ -3,7 +3,7 @@ import { podsToAsk } from "./look.ts";
 import type { Look } from "./look.ts";
 import { type Credentials, credentialsOf } from "../../tls/certificate-folder.ts";
 import type { AdminApi } from "../admin/admin-client.ts";
-import type { RaftClusterStatus } from "../crd/api-types.ts";
+import type { Credential } from "../crd/api-types.ts";
 import { askSecurely, notDialled, type PodAnswer } from "./ask-pod.ts";
 import { historyBoundsOf, holdPolicyOf, isCompactionAsked } from "../crd/compaction.ts";
 import { userLabelsOf } from "../crd/metrics-key.ts";
@@ -16,6 +16,7 @@ import type { RulesOutcome } from "../crd/tenant-rules.ts";
 import type { ProtectionCheck } from "./protection.ts";
 import type { CertificateState } from "../cluster-certificates/certificate-keeper.ts";
 import { formatLimitOf } from "../crd/format-limit.ts";
+import { abandonedClusters } from "./abandoned-clusters.ts";
 
 export type { NodeReport } from "./ask-pod.ts";
 
@@ -43,6 +44,7 @@ export interface ClusterObservation
     | "awaitedUser"
     | "makesBackups"
     | "setsVolumesAside"
+    | "usesSecrets"
   > {
   /** The cluster's pods with the responses of their nodes, sorted by ordinal. */
   readonly pods: readonly ObservedPod[];
@@ -86,6 +88,8 @@ export interface ClusterObservation
   readonly restore?: RestoreObservation | null;
   /** The result of the last check of the certificates. It is absent if they were not checked. */
   readonly certificateState?: CertificateState;
+  /** The credentials whose Secrets are gone, and that only their owner may replace. */
+  readonly missingCredentials?: readonly Credential[];
 }
 
 /**
@@ -184,15 +188,4 @@ function settingsOf(seen: Look): MemberSettings {
     // list that they have.
     abandonedClusterIds: status?.clusterID === undefined ? undefined : abandonedClusters(status),
   };
-}
-
-/**
- * Returns the ids of all clusters that were replaced after losing their quorum, including one that
- * is being replaced right now, although that recovery may still be cancelled.
- */
-function abandonedClusters({ abandoned, recovery }: RaftClusterStatus): readonly string[] {
-  return [
-    ...(abandoned?.clusterIDs ?? []),
-    ...(recovery === undefined ? [] : [recovery.abandonedClusterID]),
-  ];
 }

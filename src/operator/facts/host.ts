@@ -272,6 +272,11 @@ export interface HostObservation {
    */
   readonly setsVolumesAside: boolean;
   /**
+   * True where the credentials are objects that can be deleted apart from the volumes. A local
+   * cluster has both in one folder.
+   */
+  readonly usesSecrets?: true;
+  /**
    * Checks whether the parts of this observation that no Kubernetes watch covers are still as they
    * were read. It is null if watches cover the whole observation.
    */

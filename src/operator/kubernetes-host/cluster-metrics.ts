@@ -72,7 +72,7 @@ function secondsOf(time: string | undefined): number | null {
 
 /** Returns the parts of a RaftCluster's status that the operator exports as metrics. */
 export function shownStatus({ status }: StoredCluster): Readonly<Record<string, unknown>> {
-  const { conditions: all = [], backup, archive, rotation } = status ?? {};
+  const { conditions: all = [], backup, archive, rotation, missingSecrets } = status ?? {};
   const conditions = all.map(({ type, status, reason, lastTransitionTime }) => ({
     type,
     status,
@@ -80,7 +80,7 @@ export function shownStatus({ status }: StoredCluster): Readonly<Record<string, 
     lastTransitionTime,
   }));
   const members = status?.members?.map(({ ordinal }) => ({ ordinal }));
-  return { status: { conditions, members, backup, archive, rotation } };
+  return { status: { conditions, members, backup, archive, rotation, missingSecrets } };
 }
 
 /**
@@ -128,6 +128,19 @@ export function registerClusterMetrics(dependencies: {
               .filter((cluster) => needsClaim(cluster, claim))
               .map((cluster) => [{ ...labelsOf(cluster), claim: claim.metadata.name }, 1] as const),
           ),
+    },
+  );
+  metrics.readGauge(
+    "raft_operator_secret_missing",
+    "1 for each missing Secret with a CA or the admin token of a cluster",
+    {
+      labels: [...CLUSTER_LABELS, "secret"],
+      read: () =>
+        clusters().flatMap((cluster) =>
+          (cluster.status?.missingSecrets ?? []).map(
+            (secret) => [{ ...labelsOf(cluster), secret }, 1] as const,
+          ),
+        ),
     },
   );
   for (const { name, help, read } of GAUGES) {

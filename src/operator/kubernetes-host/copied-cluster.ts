@@ -2,7 +2,7 @@ import { someNames } from "../../utils/some-names.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { clusterRecordOf, copiedCluster } from "../crd/cluster-record.ts";
 import { HostError } from "../crd/host-error.ts";
-import { retainedSecretNames } from "../crd/names.ts";
+import { keptSecretNames } from "../crd/names.ts";
 import { COPY_WAIT_TEXT, mayBeIncomplete, RECORD_ANNOTATION } from "../crd/record.ts";
 import { keepRecord } from "../kube-runtime/keep-record.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
@@ -36,9 +36,7 @@ export async function whyCopyWaits(
   const missing = record.claims
     .filter((name) => !claims.some(({ metadata }) => metadata.name === name))
     .map((name) => `the claim ${name}`);
-  for (const name of retainedSecretNames(clusterName).filter((one) =>
-    record.secrets.includes(one),
-  )) {
+  for (const name of keptSecretNames(clusterName).filter((one) => record.secrets.includes(one))) {
     if ((await client.get({ kind: SECRETS, namespace, name }, signal)) === null) {
       missing.push(`the Secret ${name}`);
     }

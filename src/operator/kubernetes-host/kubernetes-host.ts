@@ -232,6 +232,7 @@ export class KubernetesHost implements Host {
       awaitedUser: await this.#appUser.awaited(cluster, signal),
       makesBackups: true,
       setsVolumesAside: false,
+      usesSecrets: true,
       scaleCommand: `kubectl scale raft ${key.name} --namespace ${key.namespace} --replicas=N`,
       authCommand: `kubectl patch raft ${key.name} --namespace ${key.namespace} --type=merge --patch '{"spec": {"auth": {"mode": "MODE"}}}'`,
       pods: await this.#withStranding(observed, { pods: pods.items, claims, statefulSet }, signal),
@@ -617,18 +618,18 @@ export class KubernetesHost implements Host {
   }
 
   /**
-   * Creates the Secret with the admin token if it is missing. An existing token is never
-   * overwritten, because running nodes use it.
+   * Creates the Secret with the first admin token. Once the cluster has an id, members and clients
+   * rely on that token, so only a rotation changes it or replaces a missing one.
    */
   async #ensureToken(cluster: RaftCluster, signal: AbortSignal): Promise<void> {
     const ref = tokenRef(cluster);
     const found = await this.#client.get(ref, signal);
-    if (found === null) {
+    if (found !== null) {
+      checkUsable(cluster, ref, found);
+    } else if (cluster.status?.clusterID === undefined) {
       const manifest = buildTokenSecret(cluster, this.#newToken());
       await this.#objects.create(cluster, { kind: SECRETS, manifest }, signal);
-      return;
     }
-    checkUsable(cluster, ref, found);
   }
 
   async #applyBudget(

@@ -1,17 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
 import type { RaftCluster } from "../crd/api-types.ts";
-import { instanceSelectorText, rotationSecretName } from "../crd/names.ts";
+import { instanceSelectorText, PENDING_KEY, rotationSecretName } from "../crd/names.ts";
 import { ROTATE } from "../crd/rotation.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { PODS, RAFT_CLUSTERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
 import { textIn } from "../kube-runtime/secret-text.ts";
 import type { RotationHost } from "../rotation/rotation-host.ts";
-import { ownedMeta } from "./manifests/manifest.ts";
+import { secretMeta } from "./manifests/manifest.ts";
 import { checkUsable, OwnedObjects } from "./owned-objects.ts";
 import { toRaftCluster } from "./raft-cluster.ts";
 import { SharedSecret } from "./shared-secret.ts";
+import { buildTokenSecret } from "./manifests/token-secret.ts";
 
-const PENDING_KEY = "pending.json";
 const REFRESHED_ANNOTATION = "raft.crabmq.io/secrets-version";
 
 /** Keeps the credentials of a rotation in Secrets. */
@@ -48,7 +48,7 @@ export class KubernetesRotation implements RotationHost {
     const manifest = {
       apiVersion: "v1",
       kind: "Secret",
-      metadata: ownedMeta(cluster, rotationSecretName(cluster.metadata.name)),
+      metadata: secretMeta(cluster, rotationSecretName(cluster.metadata.name)),
       type: "Opaque",
       data: { [PENDING_KEY]: Buffer.from(text).toString("base64") },
     };
@@ -57,6 +57,11 @@ export class KubernetesRotation implements RotationHost {
 
   changeTokens(...request: Parameters<RotationHost["changeTokens"]>): Promise<void> {
     return this.#sharedSecret.changeTokens(...request);
+  }
+
+  async replaceToken(cluster: RaftCluster, token: string, signal: AbortSignal): Promise<void> {
+    const manifest = buildTokenSecret(cluster, token);
+    await this.#objects.apply(cluster, { kind: SECRETS, manifest, keepsOwners: true }, signal);
   }
 
   /**

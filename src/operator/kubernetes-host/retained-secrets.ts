@@ -9,7 +9,15 @@ import { ACCEPTED_SUFFIX } from "../../utils/accepted-tokens.ts";
 import { ISSUED_NAMES_KEY } from "../cluster-certificates/certificate-store.ts";
 import { KIND, type RaftCluster, type RaftClusterStatus } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
-import { retainedSecretNames, tlsSecretName, TOKEN_KEY, tokenSecretName } from "../crd/names.ts";
+import {
+  keptSecretNames,
+  PENDING_KEY,
+  retainedSecretNames,
+  rotationSecretName,
+  tlsSecretName,
+  TOKEN_KEY,
+  tokenSecretName,
+} from "../crd/names.ts";
 import { clusterIdsIn, retainedOf, retainsVolumes } from "../crd/retention.ts";
 import type { Host } from "../facts/host.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
@@ -19,7 +27,7 @@ import { listClaims } from "./claims.ts";
 import { INSTANCE_LABEL, ownedMeta } from "./manifests/manifest.ts";
 import { isOurs, isOwned, type OwnedObjects } from "./owned-objects.ts";
 import { toRaftCluster } from "./raft-cluster.ts";
-import { annotationsOf, recordOn } from "./secret-record.ts";
+import { annotationsOf, recordOn, rotationOn } from "./secret-record.ts";
 import { inheritedBy, useOf } from "./secret-reuse.ts";
 import type { Secret } from "../kube-runtime/kube-types.ts";
 
@@ -63,7 +71,12 @@ export class RetainedSecrets {
    * certificates must then be issued again before any pod starts.
    */
   async keep(cluster: RaftCluster, signal: AbortSignal): Promise<void> {
-    for (const found of await this.#record(cluster, cluster.status, signal)) {
+    const own = await this.#record(cluster, cluster.status, signal);
+    const pending =
+      cluster.status?.rotation === undefined
+        ? []
+        : await this.#read(cluster, (name) => [rotationSecretName(name)], signal);
+    for (const found of [...own, ...pending]) {
       await (retainsVolumes(cluster)
         ? this.#disown(cluster, found, signal)
         : this.#dependencies.objects.adopt(cluster, { kind: SECRETS, found }, signal));
@@ -71,8 +84,8 @@ export class RetainedSecrets {
   }
 
   /**
-   * Records a new cluster id or mode before the status does, so that the Secrets know every id that
-   * the volumes can have, and never an outdated mode.
+   * Records a new cluster id, mode or phase of a rotation before the status does, so that the
+   * Secrets know every id that the volumes can have, and never an outdated mode or rotation.
    *
    * @throws HostError as `keep` does.
    */
@@ -82,16 +95,18 @@ export class RetainedSecrets {
     signal: AbortSignal,
   ): Promise<void> {
     const [before, after] = [retainedOf(cluster.status), retainedOf(status)];
-    const hasNewMode =
-      after.clusterIDs.length > 0 && !isDeepStrictEqual(before.access, after.access);
-    if (hasNewMode || !isDeepStrictEqual(before.clusterIDs, after.clusterIDs)) {
+    const isNews = (["clusterIDs", "access", "rotation"] as const).some(
+      (field) => !isDeepStrictEqual(before[field], after[field]),
+    );
+    if (isNews && after.clusterIDs.length > 0) {
       await this.#record(cluster, status, signal);
     }
   }
 
   /** Corrects the Secrets' owners, because the spec may have changed just before the deletion. */
   async beforeDeletion(cluster: RaftCluster, signal: AbortSignal): Promise<void> {
-    for (const secret of await this.#read(cluster, retainedSecretNames, signal)) {
+    const names = cluster.status?.rotation === undefined ? retainedSecretNames : keptSecretNames;
+    for (const secret of await this.#read(cluster, names, signal)) {
       const { resourceUid = cluster.metadata.uid } = recordOn(secret) ?? {};
       if (retainsVolumes(cluster)) {
         await this.#disown(cluster, secret, signal);
@@ -120,10 +135,15 @@ export class RetainedSecrets {
     if (uses.includes("unproven") && clusterIdsIn(status).length > 0) {
       this.#warnOfUnproven(cluster);
     }
+    const rotation = rotationOn(secrets);
     const own: KubeObject[] = [];
     for (const secret of secrets.filter((_secret, at) => uses[at] !== "undecided")) {
       const before = recordOn(secret);
-      const retained = retainedOf(status, before?.retained);
+      const retained = retainedOf(status, {
+        clusterIDs: [],
+        ...before?.retained,
+        ...(rotation && { rotation }),
+      });
       const record = { resourceUid: cluster.metadata.uid, retained };
       if (clusterIdsIn(status).length === 0 || isDeepStrictEqual(record, before)) {
         own.push(secret);
@@ -155,19 +175,17 @@ export class RetainedSecrets {
     signal: AbortSignal,
   ): Promise<never> {
     const { host, newToken } = this.#dependencies;
-    const issued = await this.#read(cluster, (name) => [tlsSecretName(name)], signal);
+    const derivedNames = (name: string): string[] => [
+      tlsSecretName(name),
+      rotationSecretName(name),
+    ];
+    const derived = await this.#read(cluster, derivedNames, signal);
     if (clusterIdsIn((await this.#readAgain(cluster, signal)).status).length > 0) {
       throw new HostError(`${cluster.metadata.name} has started meanwhile`, { code: "CONFLICT" });
     }
     await host.deleteWorkload(cluster, signal);
-    for (const secret of [...issued, ...secrets]) {
-      const data =
-        secret.metadata.name === tokenSecretName(cluster.metadata.name)
-          ? {
-              [TOKEN_KEY]: Buffer.from(newToken()).toString("base64"),
-              [`${TOKEN_KEY}${ACCEPTED_SUFFIX}`]: null,
-            }
-          : NO_CERTIFICATE;
+    for (const secret of [...derived, ...secrets]) {
+      const data = emptied(cluster, secret, newToken);
       await this.#patch(secret, { annotations: annotationsOf(null), data }, signal);
     }
     const names = secrets.map(({ metadata }) => metadata.name).join(", ");
@@ -260,4 +278,19 @@ export class RetainedSecrets {
 
 function ownersOf(secret: Secret) {
   return secret.metadata.ownerReferences ?? [];
+}
+
+/** Returns the patch of a Secret's data that removes the credentials of another cluster. */
+function emptied({ metadata }: RaftCluster, secret: Secret, newToken: () => string): object {
+  switch (secret.metadata.name) {
+    case tokenSecretName(metadata.name):
+      return {
+        [TOKEN_KEY]: Buffer.from(newToken()).toString("base64"),
+        [`${TOKEN_KEY}${ACCEPTED_SUFFIX}`]: null,
+      };
+    case rotationSecretName(metadata.name):
+      return { [PENDING_KEY]: "" };
+    default:
+      return NO_CERTIFICATE;
+  }
 }

@@ -1,10 +1,13 @@
+import { isDeepStrictEqual } from "node:util";
 import { isMetricsKey } from "../../model/metrics-key.ts";
 import { integerAt, listAt, parseJson, textAt, valueAt } from "../../utils/json.ts";
 import { CLIENT_CERTIFICATES, CLIENT_MODES } from "../../tls/policy.ts";
-import { type AbandonedStatus, AUTH_MODES } from "../crd/api-types.ts";
+import { type AbandonedStatus, AUTH_MODES, type RotationStatus } from "../crd/api-types.ts";
 import { CLUSTER_ID_ANNOTATION, RETAINED_ANNOTATION } from "../crd/names.ts";
 import type { RetainedAccess, RetainedStatus } from "../crd/retention.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import { CREDENTIALS, ROTATION_PHASES, STILL_VALID } from "../crd/rotation.ts";
+import { rfc3339 } from "../crd/rfc3339.ts";
 
 /** Says on a Secret with a CA or the admin token which cluster it was made for. */
 export interface SecretRecord {
@@ -39,6 +42,7 @@ export function recordOn({ metadata: { annotations } }: KubeObject): SecretRecor
   const metricsKey = textAt(value, "metricsKey") ?? "";
   const abandoned = valueAt(value, "abandoned");
   const access = valueAt(value, "access");
+  const rotation = toRotation(valueAt(value, "rotation"));
   return {
     resourceUid: textAt(value, "uid") ?? "",
     retained: {
@@ -49,7 +53,55 @@ export function recordOn({ metadata: { annotations } }: KubeObject): SecretRecor
       ...(isMetricsKey(metricsKey) ? { metricsKey } : {}),
       ...(access === undefined ? {} : { access: toAccess(access) }),
       ...(abandoned === undefined ? {} : { abandoned: toAbandoned(abandoned) }),
+      ...(rotation === null ? {} : { rotation }),
     },
+  };
+}
+
+/**
+ * Returns the rotation that the records on a cluster's Secrets agree on. If the Secrets were saved
+ * at different moments of a rotation, some of them may hold revoked credentials, so the result is
+ * a failed rotation of everything that any of them names.
+ */
+export function rotationOn(secrets: readonly KubeObject[]): RotationStatus | undefined {
+  const all = secrets
+    .flatMap((secret) => recordOn(secret) ?? [])
+    .map(({ retained }) => retained.rotation);
+  const known = all.filter((rotation) => rotation !== undefined);
+  const latest = known.toSorted((one, other) => one.since.localeCompare(other.since)).at(-1);
+  if (latest === undefined || all.every((one) => isDeepStrictEqual(one, latest))) {
+    return latest;
+  }
+  const named = known.flatMap(({ credentials, unfinished = [] }) => [
+    ...credentials,
+    ...unfinished,
+  ]);
+  return {
+    ...latest,
+    phase: "Failed",
+    unfinished: CREDENTIALS.filter(
+      (one) => named.includes(one) && !latest.credentials.includes(one),
+    ),
+    message: `the Secrets of this cluster are from different moments of a rotation; ${STILL_VALID}`,
+  };
+}
+
+function toRotation(value: unknown): RotationStatus | null {
+  const [id, since, cause] = ["id", "since", "cause"].map((field) => textAt(value, field));
+  const phase = ROTATION_PHASES.find((one) => one === valueAt(value, "phase"));
+  const credentialsAt = (field: string): RotationStatus["credentials"] =>
+    CREDENTIALS.filter((one) => listAt(value, field).includes(one));
+  if (!id || !since || phase === undefined || Number.isNaN(Date.parse(since))) {
+    return null;
+  }
+  return {
+    id,
+    credentials: credentialsAt("credentials"),
+    unfinished: credentialsAt("unfinished"),
+    phase,
+    since: rfc3339(Date.parse(since)),
+    message: textAt(value, "message") ?? "",
+    ...(cause ? { cause } : {}),
   };
 }
 

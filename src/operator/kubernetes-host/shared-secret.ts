@@ -50,15 +50,15 @@ export class SharedSecret {
       return { adminToken: null, abandonedClusterIds: [] };
     }
     const adminToken = textIn(secret, TOKEN_KEY).trim();
-    if (adminToken === "") {
+    if (adminToken === "" && cluster.status?.clusterID === undefined) {
       throw new HostError(
-        `${describeRef(ref)} has no "${TOKEN_KEY}": set it, or delete the Secret and restart the pods so that a new one is created`,
+        `${describeRef(ref)} has no "${TOKEN_KEY}": set it, or delete the Secret so that a new one is created`,
         { code: "INVALID", what: ref.name },
       );
     }
     const abandonedClusterIds = parseAbandoned(textIn(secret, ABANDONED_KEY));
     const retained = recordOn(secret)?.retained;
-    return { adminToken, abandonedClusterIds, ...(retained === undefined ? {} : { retained }) };
+    return { adminToken: adminToken || null, abandonedClusterIds, ...(retained && { retained }) };
   }
 
   async changeTokens(

@@ -225,6 +225,10 @@ function decide(facts: Facts): Step {
   if (isSuspended(spec)) {
     return suspensionStep(facts);
   }
+  // The members may be silent only to the operator, and a pod that it stopped could not return.
+  if ((observation.missingCredentials ?? []).length > 0) {
+    return ensureStep(facts) ?? wait(facts, "Undecided");
+  }
   const roll = (): Step | null => (isSkipped("deletePod") ? null : planRoll(facts));
   // The marks come before every step that makes the scheduler place a new volume.
   const miscounted = isSkipped("setCounted") ? [] : miscountedPods(facts);

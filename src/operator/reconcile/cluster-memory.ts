@@ -83,8 +83,9 @@ export class ClusterMemory {
   evictionWait: EvictionWait | null = null;
   managedUsers: ListedUsers | null = null;
   protection: ProtectionMemory["protection"] = null;
-  /** The result of the last check of the certificates. */
-  certificates: { readonly state: CertificateState; readonly seenMs: number } | null = null;
+  /** The last check of the credentials, unless it has found one missing. */
+  credentials: { readonly state: CertificateState | undefined; readonly seenMs: number } | null =
+    null;
 
   constructor({ metadata }: RaftCluster, transients: Transients) {
     this.#uid = metadata.uid;

@@ -247,23 +247,23 @@ export class ReconcilePass {
 
   /**
    * Renews or rotates the cluster's credentials if that is due, and adds their state to the
-   * observation. No other step waits for the credentials; their state is only reported.
+   * observation. Other steps wait for the credentials only while one of their Secrets is missing.
    */
   async #keepCredentials(observation: ClusterObservation): Promise<ClusterObservation> {
     const { cluster } = observation;
-    const isOver = cluster.metadata.deletionTimestamp !== undefined;
-    if (cluster.spec.paused || isOver) {
+    if (cluster.metadata.deletionTimestamp !== undefined) {
       return observation;
     }
     const memory = this.#memoryOf(observation);
     const nowMs = this.#dependencies.now();
-    const last = memory.certificates;
+    const last = memory.credentials;
     if (this.#isQuiet && last !== null && nowMs - last.seenMs < certificatesEveryMs(cluster)) {
-      return { ...observation, certificateState: last.state };
+      return { ...observation, ...(last.state && { certificateState: last.state }) };
     }
-    const kept = await keepCredentials(observation, { ...this.#dependencies, nowMs }, this.#signal);
-    const state = kept.certificateState;
-    memory.certificates = state === undefined ? null : { state, seenMs: nowMs };
+    const dependencies = { ...this.#dependencies, nowMs, isCached: this.#isQuiet };
+    const kept = await keepCredentials(observation, dependencies, this.#signal);
+    const { certificateState: state, missingCredentials = [] } = kept;
+    memory.credentials = missingCredentials.length > 0 ? null : { state, seenMs: nowMs };
     return kept;
   }
 

@@ -4,7 +4,7 @@ import type { CertificateStore } from "../cluster-certificates/certificate-store
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import type { KeyPair } from "../cluster-certificates/issue.ts";
 import { readPair } from "../cluster-certificates/user-certificates.ts";
-import type { RaftCluster, RotationPhase } from "../crd/api-types.ts";
+import type { Credential, RaftCluster, RotationPhase } from "../crd/api-types.ts";
 import { usersSecretName } from "../crd/names.ts";
 import type { NewCredentials } from "./new-credentials.ts";
 import type { RotationHost, StoredTokens } from "./rotation-host.ts";
@@ -39,6 +39,28 @@ export async function applyPhase(
     if (stored?.certificate !== membersCa.certificate) {
       await store.writeCa(cluster, membersCa, signal);
     }
+  }
+}
+
+/**
+ * Puts the new credentials in the place of the missing ones at once, because the members cannot be
+ * reached to prepare them. The phases then go on as usual, and find this work done.
+ */
+export async function replaceMissing(
+  cluster: RaftCluster,
+  { missing, next }: { readonly missing: readonly Credential[]; readonly next: NewCredentials },
+  dependencies: { readonly store: CertificateStore; readonly host: RotationHost },
+  signal: AbortSignal,
+): Promise<void> {
+  const cas = {
+    ...next,
+    token: null,
+    membersCa: missing.includes("members-ca") ? next.membersCa : null,
+    usersCa: missing.includes("users-ca") ? next.usersCa : null,
+  };
+  await applyPhase(cluster, { phase: "Revoking", next: cas }, dependencies, signal);
+  if (missing.includes("admin-token") && next.token !== null) {
+    await dependencies.host.replaceToken?.(cluster, next.token, signal);
   }
 }
 

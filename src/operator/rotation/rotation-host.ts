@@ -32,6 +32,8 @@ export interface RotationHost {
     change: (tokens: StoredTokens) => StoredTokens,
     signal: AbortSignal,
   ): Promise<void>;
+  /** Writes the admin token's Secret anew, on a host where that can be missing. */
+  replaceToken?(cluster: RaftCluster, token: string, signal: AbortSignal): Promise<void>;
   /** Hurries changed Secrets to the cluster's pods, once for each `version`. */
   refreshMounts?(cluster: RaftCluster, version: string, signal: AbortSignal): Promise<void>;
   /** Removes the request from exactly this version of the resource, and returns the result. */

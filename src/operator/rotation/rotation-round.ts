@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import type { Logger } from "../../utils/logger.ts";
 import type { StoredCertificates } from "../cluster-certificates/certificate-store.ts";
-import type { RaftCluster, RotationStatus } from "../crd/api-types.ts";
+import type { Credential, RaftCluster, RotationStatus } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { rotationSecretName } from "../crd/names.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
@@ -11,11 +11,12 @@ import {
   currentRequest,
   newRequest,
   ROTATE,
+  STILL_VALID,
   unfinishedCredentials,
 } from "../crd/rotation.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { Host } from "../facts/host.ts";
-import { applyPhase } from "./apply-phase.ts";
+import { applyPhase, replaceMissing } from "./apply-phase.ts";
 import {
   createNewCredentials,
   type NewCredentials,
@@ -24,10 +25,11 @@ import {
 import { FIRST_STEP, planRotation, type Progress, whyNotRotate } from "./plan-rotation.ts";
 import type { RotationHost } from "./rotation-host.ts";
 import { whyTooOld } from "../facts/old-members.ts";
+import { retainedRotationFor } from "../crd/retention.ts";
+import { secretsOf } from "../crd/credential-secrets.ts";
 
 /** A kubelet may refresh a mount before it has seen the new Secret, so it is asked again. */
 const REFRESH_EVERY_MS = 15_000;
-const STILL_VALID = "the old credentials may stay valid until another rotation completes";
 
 interface Dependencies {
   readonly host: Pick<Host, "certificates" | "writeStatus" | "recordEvent">;
@@ -35,7 +37,10 @@ interface Dependencies {
   readonly logger: Logger;
   readonly nowMs: number;
   /** Renews the cluster's certificates. The members must also trust `nextCa`, which is in PEM. */
-  readonly keepCertificates: (nextCa: string) => Promise<KeptCertificates>;
+  readonly keepCertificates: (
+    nextCa: string,
+    missing: readonly Credential[],
+  ) => Promise<KeptCertificates>;
 }
 
 export interface KeptCertificates extends Pick<ClusterObservation, "certificateState"> {
@@ -62,7 +67,13 @@ export class RotationRound {
    * by the host is only reported, because repairs of the cluster must not wait for a rotation.
    */
   async run(): Promise<ClusterObservation> {
-    const rotation = activeRotation(this.#cluster);
+    if (!(await this.#takeOverRecord())) {
+      await this.#keepCertificates(this.#observation.retained?.rotation ? this.#trusted : "");
+      return this.#observation;
+    }
+    // A rotation cannot end while a Secret is missing, so it must not block the one that helps.
+    const isOvertaken = this.#missing.length > 0 && newRequest(this.#cluster) !== null;
+    const rotation = isOvertaken ? null : activeRotation(this.#cluster);
     if (rotation === null) {
       await this.#keepCertificates(newRequest(this.#cluster) === null ? "" : this.#trusted);
       await this.#attempt(() => this.#followRequest());
@@ -75,6 +86,27 @@ export class RotationRound {
 
   get #cluster(): RaftCluster {
     return this.#observation.cluster;
+  }
+
+  get #missing(): readonly Credential[] {
+    return this.#observation.missingCredentials ?? [];
+  }
+
+  /**
+   * Continues the record of the last rotation if the resource has taken over the credentials of an
+   * earlier one. Returns false while the status does not tell which rotation came last.
+   */
+  async #takeOverRecord(): Promise<boolean> {
+    const { status } = this.#cluster;
+    const retained = retainedRotationFor(this.#observation.retained, status);
+    if (status?.clusterID === undefined || status.rotation !== undefined || !retained) {
+      return status?.clusterID !== undefined;
+    }
+    // The phase begins anew, so that a confirmation in a saved manifest revokes nothing.
+    const isActive = activeRotation({ status: { rotation: retained } }) !== null;
+    const since = isActive ? rfc3339(this.#dependencies.nowMs) : retained.since;
+    await this.#attempt(() => this.#record({ ...retained, since }));
+    return this.#cluster.status?.rotation !== undefined;
   }
 
   /** The CAs that the members trust now. They may include the new CA of a rotation. */
@@ -113,7 +145,8 @@ export class RotationRound {
   async #followCaChange(): Promise<void> {
     const { nowMs } = this.#dependencies;
     const { credentials = [] } = this.#observation.certificateState?.caChange ?? {};
-    if (credentials.length > 0 && activeRotation(this.#cluster) === null) {
+    const isFree = activeRotation(this.#cluster) === null && this.#missing.length === 0;
+    if (credentials.length > 0 && isFree) {
       const unfinished = unfinishedCredentials(this.#cluster).filter(
         (one) => !credentials.includes(one),
       );
@@ -159,6 +192,10 @@ export class RotationRound {
     if (request?.isCancelled === true && phase !== "Revoking") {
       return { phase: "Cancelled", message: STILL_VALID };
     }
+    const isMeant = request?.skipsWait === true || phase === "Revoking";
+    if (!this.#missing.every((one) => isMeant && rotation.credentials.includes(one))) {
+      return await this.#waitForSecrets(rotation);
+    }
     const tooOld = whyTooOld(this.#observation);
     // Only a request that clients have not been told of fails. Any other rotation is still needed.
     if (tooOld !== null && (phase !== "Trusting" || rotation.cause !== undefined)) {
@@ -167,11 +204,16 @@ export class RotationRound {
     }
     const obstacle = tooOld ?? whyNotRotate(this.#observation, rotation);
     const next = obstacle === null ? await this.#newCredentials(rotation) : null;
+    if (next === null && this.#missing.length > 0) {
+      return await this.#waitForSecrets(rotation);
+    }
     if (next === null) {
       const lost = `the Secret ${rotationSecretName(cluster.metadata.name)} was deleted or changed`;
       return { phase: "Failed", message: `${obstacle ?? lost}; ${STILL_VALID}` };
     }
     const store = this.#dependencies.host.certificates;
+    await replaceMissing(cluster, { missing: this.#missing, next }, { store, host }, this.#signal);
+    this.#observation = { ...this.#observation, missingCredentials: [] };
     await applyPhase(cluster, { phase, next }, { store, host }, this.#signal);
     const files = await this.#keepCertificates(next.membersCa?.certificate ?? "");
     if (phase === "Trusting" || phase === "Issuing" || phase === "Revoking") {
@@ -199,6 +241,13 @@ export class RotationRound {
     });
   }
 
+  async #waitForSecrets({ phase }: RotationStatus): Promise<Progress> {
+    await this.#keepCertificates(this.#trusted);
+    const names = secretsOf(this.#cluster, this.#missing).join(", ");
+    const message = `waiting until you put ${names} back, or run rotate all --skip-client-wait`;
+    return { phase, message };
+  }
+
   /** Returns null if the credentials were lost after clients may have received them. */
   async #newCredentials(rotation: RotationStatus): Promise<NewCredentials | null> {
     const { rotation: host, nowMs } = this.#dependencies;
@@ -215,7 +264,10 @@ export class RotationRound {
   }
 
   async #keepCertificates(nextCa: string): Promise<StoredCertificates | null> {
-    const { files = null, ...state } = await this.#dependencies.keepCertificates(nextCa);
+    const { files = null, ...state } = await this.#dependencies.keepCertificates(
+      nextCa,
+      this.#missing,
+    );
     this.#observation = { ...this.#observation, ...state };
     return files;
   }

@@ -97,6 +97,9 @@ export function reach(facts: UserFacts): ReachResult {
       `${name} is paused: its users are not changed until spec.paused is false`,
     );
   }
+  if (lacksSecret(cluster.observation)) {
+    return blocked("ClusterUnavailable", `waiting for ${name}: one of its Secrets is missing`);
+  }
   if (leader.kind === "unsupported") {
     const message = `${name} has no users: ${whyTooOld(cluster.observation) ?? "it runs a custom state machine"}`;
     return blocked("NotSupported", message);
@@ -104,6 +107,19 @@ export function reach(facts: UserFacts): ReachResult {
   return leader.kind === "unavailable"
     ? blocked("ClusterUnavailable", `waiting for ${name}: ${leader.why}`)
     : { kind: "reached", facts: { ...facts, cluster, leader } };
+}
+
+/**
+ * Whether a Secret of the cluster is missing, even if its status does not say so yet. The users'
+ * Secrets may then have been deleted by the same accident, or hold the last copies of `ca.crt`.
+ */
+function lacksSecret({
+  cluster: { status },
+  adminToken,
+  certificates,
+}: ClusterObservation): boolean {
+  const lacksLeaf = adminToken !== null && status?.certificatesIssued === true && !certificates;
+  return lacksLeaf || status?.missingSecrets !== undefined;
 }
 
 /**

@@ -65,7 +65,9 @@ type Report = Extract<UserStep, { kind: "report" }>;
 type LastStep = Extract<UserStep, { kind: "report" | "nothing" }>;
 type Change = Exclude<UserStep, LastStep | { kind: "applyRules" }>;
 /** What one reconcile has already tried, so that a failure does not hold up its other steps. */
-type Tried = { -readonly [Name in "rules" | "refusal"]?: NonNullable<UserPlanContext[Name]> };
+type Tried = { -readonly [Name in "rules" | "refusal"]?: NonNullable<UserPlanContext[Name]> } & {
+  freshLook?: true;
+};
 
 /**
  * Makes a user in a Raft cluster, and the Secret with its credentials, match a RaftUser. It
@@ -155,6 +157,12 @@ export class UserReconciler implements Reconciler {
   async #advance(user: RaftUser, tried: Tried, signal: AbortSignal): Promise<LastStep | null> {
     const facts = await lookAtUser(user, this.#dependencies, signal);
     const step = this.#plan(facts, { ...tried, isLastChance: false });
+    // The cached state of the cluster does not show that its own Secrets were deleted as well.
+    if (replacesLostSecret(step, facts) && tried.freshLook !== true) {
+      tried.freshLook = true;
+      this.#dependencies.clusters.forget(clusterKeyOf(user));
+      return null;
+    }
     if (step.kind === "applyRules") {
       const { rules } = this.#dependencies;
       tried.rules = { refusal: await rules.applyTo(clusterKeyOf(user), user.metadata, signal) };
@@ -418,4 +426,9 @@ function verdictOf({ detail, message }: AdminError, user: RaftUser): UserVerdict
         message: `the user ${userNameOf(user)} already exists, and was created by a client: delete it with etcdctl user delete, or give the RaftUser another name`,
       }
     : { reason: "Refused", message };
+}
+
+function replacesLostSecret({ kind }: UserStep, { user, secret }: UserFacts): boolean {
+  const isLost = secret === null && user.status?.secretName !== undefined;
+  return kind === "revokeLost" || (isLost && (kind === "issue" || kind === "writeSecret"));
 }

@@ -15,6 +15,7 @@ import { nameWithSilence } from "./silence.ts";
 import { deletedClaimsSentence } from "./deleted-claims.ts";
 import { whyTooOld } from "../facts/old-members.ts";
 import { whyStuckOnOldMembers } from "./members-too-old.ts";
+import { missingSecretsSentence } from "./missing-secrets.ts";
 
 interface Finding {
   readonly message: string;
@@ -37,6 +38,10 @@ const CRASH_LOOP_RESTARTS = 5;
  * whether it needs a person.
  */
 const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Finding | null>> = {
+  SecretMissing: ({ observation }) => {
+    const message = missingSecretsSentence(observation);
+    return message === null ? null : { message, needsPerson: true };
+  },
   IdentityMismatch: ({ assessment: { identity } }) =>
     identity.kind === "mismatch" ? { message: identity.message, needsPerson: true } : null,
   VolumeLost: ({ assessment: { identity } }) =>

@@ -12,6 +12,7 @@ import type { Verdict } from "./transients.ts";
 import { type ConditionFacts, no, yes, type VerdictOf } from "./verdict.ts";
 import { whyStuckOnOldMembers } from "./members-too-old.ts";
 import { appUserVerdict } from "./founding.ts";
+import { missingSecretsSentence } from "./missing-secrets.ts";
 
 /**
  * The inputs of the status condition Ready: what the operator knows about the cluster, and the
@@ -50,13 +51,17 @@ export function readyVerdict(input: ReadyFacts): VerdictOf<"Ready"> {
 }
 
 /**
- * Returns False for the status condition Ready if the cluster is being deleted or restored, or if
- * its volumes are lost or belong to another cluster. Otherwise it returns null.
+ * Returns False for the status condition Ready if the cluster is being deleted or restored, if a
+ * Secret is missing, or if its volumes are lost or belong to another cluster, and otherwise null.
  */
 function whyNoCluster(facts: ConditionFacts): VerdictOf<"Ready"> | null {
   const { identity } = facts.assessment;
   if (facts.observation.cluster.metadata.deletionTimestamp !== undefined) {
     return no("Deleting", deletionSentence(facts));
+  }
+  const missing = missingSecretsSentence(facts.observation);
+  if (missing !== null) {
+    return no("SecretMissing", missing);
   }
   const restore = activeRestore(facts.observation.cluster);
   if (restore !== null) {

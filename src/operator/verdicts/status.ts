@@ -23,6 +23,7 @@ import { passedRevision } from "../facts/passed-revision.ts";
 import { isSuspending } from "./suspended.ts";
 import { nextRecord } from "./tls-record.ts";
 import type { Transients } from "./transients.ts";
+import { secretRecords } from "./missing-secrets.ts";
 
 /** The reasons of the conditions whose messages quote why a node is not ready. */
 const QUOTING_NODES: ReadonlySet<string> = new Set([
@@ -121,6 +122,7 @@ export function computeStatus(
     ...(before.recovery === undefined ? {} : { recovery: before.recovery }),
     ...(before.restore === undefined ? {} : { restore: before.restore }),
     ...(before.rotation === undefined ? {} : { rotation: before.rotation }),
+    ...secretRecords(observation),
     ...(abandoned === undefined ? {} : { abandoned }),
     ...(maySkipOrdinals(observation) ? { supportsStartOrdinal: true } : {}),
     conditions,
@@ -178,7 +180,13 @@ export function differsMaterially(
   next: RaftClusterStatus,
 ): boolean {
   // An older CRD drops these fields, so their absence alone must not cause a write.
-  const { formatVersion, supportsStartOrdinal, passedRevision: passed, ...always } = next;
+  const {
+    formatVersion,
+    supportsStartOrdinal,
+    certificatesIssued,
+    passedRevision: passed,
+    ...always
+  } = next;
   const storable = {
     ...always,
     ...(before?.formatVersion === undefined || formatVersion === undefined
@@ -186,6 +194,7 @@ export function differsMaterially(
       : { formatVersion }),
     ...(before?.passedRevision === undefined ? {} : { passedRevision: passed }),
     ...(before?.supportsStartOrdinal && supportsStartOrdinal && { supportsStartOrdinal }),
+    ...(before?.certificatesIssued && certificatesIssued && { certificatesIssued }),
   };
   return before === undefined || !isDeepStrictEqual(comparable(before), comparable(storable));
 }

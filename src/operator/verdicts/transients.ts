@@ -41,6 +41,7 @@ const AT_ONCE: ReadonlySet<string> = new Set([
   "PromotingLearner",
   "ReplacingMember",
   "RemovingMember",
+  "SecretMissing",
   "IdentityMismatch",
   "VolumeLost",
   "MemberDiverged",

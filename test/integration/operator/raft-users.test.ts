@@ -230,6 +230,21 @@ describe("a RaftUser", () => {
     },
   );
 
+  it.each(BOTH_KINDS)("keeps its %s if its Secret goes with the cluster's", async (kind, spec) => {
+    const world = await UserWorld.start(node);
+    const path = `default/${kind}-with-token`;
+    await world.create(path, spec);
+    const client = world.client(path);
+
+    world.remove("secrets", "default/demo-admin-token");
+    world.remove("secrets", path);
+
+    expect(await world.reconcile(path)).toBe("ClusterUnavailable");
+    expect(world.server.get("secrets", `${kind}-with-token`)).toBeNull();
+    expect(world.events.map(({ reason }) => reason)).not.toContain("PasswordLost");
+    expect(await client.put("a")).toBe("OK");
+  });
+
   it("keeps its generated password if it is restored with its status before its Secret", async () => {
     const world = await UserWorld.start(node);
     const path = "default/early-copy";

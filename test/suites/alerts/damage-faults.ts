@@ -23,6 +23,7 @@ export const ONLY_IN_RULE_TESTS: readonly string[] = [
   "RaftIndexFailed",
   "RaftHistoryCompactedEarly",
   "RaftCaReplaced",
+  "RaftSecretMissing",
 ];
 
 /** Each fault has a cluster of its own. */

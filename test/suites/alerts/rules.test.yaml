@@ -252,6 +252,17 @@ tests:
         exp_samples:
           - *claim
           - { labels: '{raftcluster="crowded"}', value: 1 }
+  - interval: 1m
+    input_series:
+      - series: raft_operator_secret_missing{raftcluster="demo", secret="demo-admin-token", pod="a"}
+        values: 1+0x5
+      - series: raft_operator_secret_missing{raftcluster="demo", secret="demo-admin-token", pod="b"}
+        values: 1+0x5
+    promql_expr_test:
+      - expr: count by (raftcluster, secret, severity) (ALERTS{alertname="RaftSecretMissing", alertstate="firing"})
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{raftcluster="demo", secret="demo-admin-token", severity="critical"}', value: 1 }
   - name: a client with an expiring certificate connects to one member for a moment
     interval: 1m
     input_series:

@@ -39,6 +39,7 @@ import { MIRROR_MISTAKES } from "./scenarios/mirror-mistakes.ts";
 import { MIRROR_OUTAGE } from "./scenarios/mirror-outage.ts";
 import { MIRROR_STANDBY } from "./scenarios/mirror-standby.ts";
 import { MIRROR_TENANT } from "./scenarios/mirror-tenant.ts";
+import { MISSING_SECRETS } from "./scenarios/missing-secrets.ts";
 import { MUTE_FOLLOWER } from "./scenarios/mute-follower.ts";
 import { NAMESPACE_RESTORE } from "./scenarios/namespace-restore.ts";
 import { OPERATOR_CRASHES_REPAIR } from "./scenarios/operator-crashes-repair.ts";
@@ -149,7 +150,15 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
   ],
   zones: [...ZONE_SCENARIOS, RESTART_WITHOUT_A_ZONE, ...OTHER_REPLACEMENTS],
   trouble: RANDOM_TROUBLE,
-  access: [TLS, USERS, TENANTS, TENANT_REVOCATION, CREDENTIAL_ROTATION, TENANT_BACKUPS],
+  access: [
+    TLS,
+    USERS,
+    TENANTS,
+    TENANT_REVOCATION,
+    CREDENTIAL_ROTATION,
+    MISSING_SECRETS,
+    TENANT_BACKUPS,
+  ],
   mirrors: [
     MIRROR_MIGRATION,
     KUBEADM_NEW,

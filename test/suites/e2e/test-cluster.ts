@@ -70,19 +70,13 @@ export class TestCluster {
    * Drops the packets that a pod sends to this port of pods on other machines, until the result is
    * disposed. Connections to the pod keep working.
    */
-  async blockDialling(from: {
-    readonly machine: string;
-    readonly podIP: string;
-    readonly port: number;
-  }): Promise<AsyncDisposable> {
-    const rule = `PREROUTING -t raw -s ${from.podIP} -p tcp --dport ${from.port} -j DROP`;
-    const iptables = async (action: "--insert" | "--delete"): Promise<void> => {
-      const network = `--net=/run/netns/tc-${from.machine}`;
-      const args = [network, "iptables", "--wait", action, ...rule.split(" ")];
-      await mustRun({ program: "nsenter", args });
-    };
-    await iptables("--insert");
-    return { [Symbol.asyncDispose]: () => iptables("--delete") };
+  blockDialling(from: Endpoint): Promise<AsyncDisposable> {
+    return dropPackets(from, "--source");
+  }
+
+  /** Drops the packets that pods on this machine send to a pod's port, until disposed. */
+  blockReaching(to: Endpoint): Promise<AsyncDisposable> {
+    return dropPackets(to, "--destination");
   }
 
   /** Builds the Dockerfile of a folder and loads the image into every node. */
@@ -146,4 +140,23 @@ export class TestCluster {
   #call(args: readonly string[], timeoutMs: number): Promise<string> {
     return mustRun({ program: CLUSTER_SCRIPT, args, timeoutMs });
   }
+}
+
+interface Endpoint {
+  readonly machine: string;
+  readonly podIP: string;
+  readonly port: number;
+}
+
+async function dropPackets(
+  { machine, podIP, port }: Endpoint,
+  side: "--source" | "--destination",
+): Promise<AsyncDisposable> {
+  const rule = `PREROUTING -t raw ${side} ${podIP} -p tcp --dport ${port} -j DROP`;
+  const iptables = async (action: "--insert" | "--delete"): Promise<void> => {
+    const args = [`--net=/run/netns/tc-${machine}`, "iptables", "--wait", action];
+    await mustRun({ program: "nsenter", args: [...args, ...rule.split(" ")] });
+  };
+  await iptables("--insert");
+  return { [Symbol.asyncDispose]: () => iptables("--delete") };
 }

@@ -385,8 +385,11 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
     storeID: "x",
     clusterID: "x",
     abandonedClusterID: "x",
+    down: ["x"],
     startedAt: "x",
   },
+  certificatesIssued: true,
+  missingSecrets: ["x"],
   supportsStartOrdinal: true,
   abandoned: {
     clusterIDs: ["x"],

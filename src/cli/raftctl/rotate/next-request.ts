@@ -11,6 +11,7 @@ import {
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { type Command, usage } from "../shell/command-line.ts";
+import { reportedMissing, secretsOf } from "../../../operator/crd/credential-secrets.ts";
 
 /** What the command line of `raftctl rotate` asks for. */
 export interface Wish {
@@ -38,8 +39,9 @@ export function wishOf({ arguments: names, flags }: Pick<Command, "arguments" | 
 /** Returns the request of the unfinished rotation, even if the operator has not begun it yet. */
 export function openRequest(cluster: RaftCluster): RotationRequest | null {
   const rotation = activeRotation(cluster);
-  if (rotation === null) {
-    return newRequest(cluster);
+  const next = newRequest(cluster);
+  if (rotation === null || (next !== null && reportedMissing(cluster).length > 0)) {
+    return next;
   }
   const { id, credentials } = rotation;
   return currentRequest(cluster) ?? { id, credentials, after: "" };
@@ -64,7 +66,8 @@ export function nextRequest(cluster: RaftCluster, { names, action }: Wish): Rota
     throw refusal(`${metadata.name} must be running, and neither paused nor suspended`);
   }
   const credentials = credentialsOf(cluster, names);
-  const open = openRequest(cluster);
+  const isReplacing = replacesMissing(cluster, { credentials, action });
+  const open = isReplacing ? null : openRequest(cluster);
   if (open === null) {
     if (names.length === 0 || action === "continue" || action === "cancel") {
       const last = status.rotation;
@@ -83,6 +86,27 @@ export function nextRequest(cluster: RaftCluster, { names, action }: Wish): Rota
     throw refusal(`the rotation of ${open.credentials.join(", ")} is in progress: ${advice}`);
   }
   return action === null ? null : answerOf(cluster, open, action);
+}
+
+/**
+ * Whether the wish replaces missing Secrets. It then takes the place of an unfinished rotation.
+ *
+ * @throws CliError if it asks for a rotation that could only wait for those Secrets.
+ */
+function replacesMissing(
+  cluster: RaftCluster,
+  { credentials, action }: Pick<RotationRequest, "credentials"> & Pick<Wish, "action">,
+): boolean {
+  const missing = reportedMissing(cluster);
+  if (missing.length === 0 || action === "cancel") {
+    return false;
+  }
+  if (action === "skip-client-wait" && missing.every((one) => credentials.includes(one))) {
+    return true;
+  }
+  throw refusal(
+    `${secretsOf(cluster, missing).join(", ")} must be put back first; without a copy, run rotate all --skip-client-wait, which locks out all clients until they have the new credentials`,
+  );
 }
 
 function answerOf(

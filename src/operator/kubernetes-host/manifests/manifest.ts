@@ -1,5 +1,5 @@
 import { API_GROUP, API_VERSION, KIND, type RaftCluster } from "../../crd/api-types.ts";
-import { objectLabels, retainedSecretNames } from "../../crd/names.ts";
+import { keptSecretNames, objectLabels } from "../../crd/names.ts";
 import { retainsVolumes } from "../../crd/retention.ts";
 
 export interface OwnerReference {
@@ -58,7 +58,7 @@ export const INSTANCE_LABEL = "app.kubernetes.io/instance";
 export function secretMeta(cluster: RaftCluster, name: string): ManifestMeta {
   const owned = ownedMeta(cluster, name);
   const { [INSTANCE_LABEL]: _tracked, ...labels } = owned.labels;
-  return retainsVolumes(cluster) && retainedSecretNames(cluster.metadata.name).includes(name)
+  return retainsVolumes(cluster) && keptSecretNames(cluster.metadata.name).includes(name)
     ? { ...owned, labels, ownerReferences: [] }
     : owned;
 }

@@ -1,6 +1,7 @@
 import type { RaftCluster } from "../../crd/api-types.ts";
 import { secretMeta, type Manifest } from "./manifest.ts";
-import { TOKEN_KEY, tokenSecretName } from "../../crd/names.ts";
+import { ABANDONED_KEY, TOKEN_KEY, tokenSecretName } from "../../crd/names.ts";
+import { abandonedClusters } from "../../facts/abandoned-clusters.ts";
 
 export interface TokenSecretManifest extends Manifest {
   readonly type: "Opaque";
@@ -8,15 +9,21 @@ export interface TokenSecretManifest extends Manifest {
 }
 
 /**
- * The Secret with the token for the peer and admin ports. It is created but never applied: an
- * existing token is kept, because running nodes use it. Only a rotation changes it.
+ * The Secret with the token for the peer and admin ports. If it replaces a lost one, it must list
+ * the abandoned clusters again, because their members rely on that list when they return.
  */
 export function buildTokenSecret(cluster: RaftCluster, token: string): TokenSecretManifest {
+  const abandoned = abandonedClusters(cluster.status ?? {})
+    .map((id) => `${id}\n`)
+    .join("");
   return {
     apiVersion: "v1",
     kind: "Secret",
     metadata: secretMeta(cluster, tokenSecretName(cluster.metadata.name)),
     type: "Opaque",
-    data: { [TOKEN_KEY]: Buffer.from(token, "utf8").toString("base64") },
+    data: {
+      [TOKEN_KEY]: Buffer.from(token).toString("base64"),
+      ...(abandoned !== "" && { [ABANDONED_KEY]: Buffer.from(abandoned).toString("base64") }),
+    },
   };
 }

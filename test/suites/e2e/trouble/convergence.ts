@@ -1,5 +1,7 @@
+import { RECOVER_FROM } from "../../../../src/operator/crd/api-types.ts";
 import { UNCOUNTED_LABEL } from "../../../../src/operator/crd/names.ts";
 import { conditionOf, isReady } from "../kubernetes.ts";
+import { check } from "../scenario.ts";
 import type { Trouble } from "./events.ts";
 import {
   claimAt,
@@ -16,6 +18,14 @@ export function whyNotConverged(world: World, trouble: Trouble): string | null {
   const { cluster, pods, claims } = world;
   const { replicas } = cluster.spec;
   const members = membersOf(world);
+  const { clusterID, recovery } = cluster.status ?? {};
+  check(
+    clusterID === trouble.before.cluster.status?.clusterID && recovery === undefined,
+    "a recovery has abandoned the cluster, although no member was named as down",
+  );
+  if (cluster.metadata.annotations?.[RECOVER_FROM] !== undefined) {
+    return "the request for a recovery is still there";
+  }
   if (!isReady(cluster)) {
     return `it is not Ready: ${conditionOf(cluster, "Ready")?.message}`;
   }

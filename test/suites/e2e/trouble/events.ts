@@ -1,17 +1,26 @@
 import { spawn } from "node:child_process";
-import { claimName, podName, selectorText } from "../../../../src/operator/crd/names.ts";
+import { RECOVER_FROM } from "../../../../src/operator/crd/api-types.ts";
+import { formatRecoverFrom } from "../../../../src/operator/crd/recovery-request.ts";
+import {
+  ADMIN_PORT,
+  claimName,
+  podName,
+  selectorText,
+} from "../../../../src/operator/crd/names.ts";
 import { REPLACE_MEMBER } from "../../../../src/operator/crd/replace-request.ts";
 import { type ClusterRef, patchSpec, scale } from "../clients.ts";
 import { killedOnDispose } from "../command.ts";
+import { deleteSecrets, untilSecretsMissed } from "../deleted-secrets.ts";
 import { KILLED } from "../exit-watch.ts";
 import { waitFor } from "../kubernetes.ts";
 import { check, type ScenarioContext } from "../scenario.ts";
 import type { TestCluster } from "../test-cluster.ts";
-import type { TroubleEvent } from "./plan.ts";
+import { has, type TroubleEvent } from "./plan.ts";
 import {
   claimAt,
   containerOf,
   machineAt,
+  membersOf,
   nodeIdAt,
   podAt,
   readWorld,
@@ -98,6 +107,10 @@ export async function beginEvent(stage: Stage, event: TroubleEvent, scene: Scene
     }
     case "deleteClaim":
       return await deleteClaim(stage, event, scene);
+    case "deleteSecrets":
+      return await loseSecrets(stage, scene);
+    case "askForRecovery":
+      return await askForRecovery(stage, event.ordinal, scene);
     case "quota":
       await kubectl(stage, ["create", "quota", "exhausted", `--hard=${event.resource}=0`]);
       return atEnd(() => kubectl(stage, ["delete", "quota", "exhausted"]));
@@ -215,4 +228,40 @@ async function deleteClaim(
       await deletePods(stage, [ordinal]);
     }
   });
+}
+
+async function loseSecrets(stage: Stage, { trouble, atEnd }: Scene): Promise<void> {
+  atEnd(await deleteSecrets(stage, stage.cluster));
+  if (!has(trouble.events, "stopOperator")) {
+    await untilSecretsMissed(stage, stage.cluster);
+  }
+}
+
+async function askForRecovery(
+  stage: Stage,
+  wanted: number,
+  { trouble, world, atEnd }: Scene,
+): Promise<void> {
+  const { clusterID: clusterId = "", leader } = trouble.before.cluster.status ?? {};
+  // A leader would show the operator that the cluster works.
+  const followers = membersOf(trouble.before).filter(({ nodeID }) => nodeID !== leader?.nodeID);
+  const survivor = followers.find(({ ordinal }) => ordinal === wanted) ?? followers[0];
+  check(survivor !== undefined, "the cluster has no follower");
+  for (const { metadata, status } of world.pods) {
+    if (metadata.name !== survivor.podName && status?.podIP !== undefined) {
+      const target = { machine: CONTROL_MACHINE, podIP: status.podIP, port: ADMIN_PORT };
+      const block = await stage.testCluster.blockReaching(target);
+      atEnd(() => block[Symbol.asyncDispose]());
+    }
+  }
+  const from = { clusterId, podName: survivor.podName, storeId: survivor.storeID };
+  const request = formatRecoverFrom({ ...from, keepsRevision: false, down: [] });
+  await kubectl(stage, ["annotate", "raft", stage.cluster.name, `${RECOVER_FROM}=${request}`]);
+  // After another event, the operator or the survivor may be away.
+  if (trouble.events.length === 1) {
+    await waitFor("the refusal of the recovery", WAIT_MS, async () => {
+      const { cluster } = await readWorld(stage.kubernetes, stage.cluster);
+      return cluster.metadata.annotations?.[RECOVER_FROM] === undefined || null;
+    });
+  }
 }

@@ -31,6 +31,8 @@ interface Case extends Trouble {
   readonly machine: string | undefined;
   /** Whether the pod with which the member began the round is gone. */
   readonly hasLostPod: boolean;
+  /** Whether the process with which the member began the round is gone. */
+  readonly hasRestarted: boolean;
 }
 
 const EXCUSES: readonly { readonly reason: string; readonly applies: (facts: Case) => boolean }[] =
@@ -65,18 +67,24 @@ const EXCUSES: readonly { readonly reason: string; readonly applies: (facts: Cas
         has(events, "stopApiServer") && hasLostPod && !isServing(pod),
     },
     {
+      reason: "it has restarted without its Secrets",
+      applies: ({ events, hasRestarted }) => has(events, "deleteSecrets") && hasRestarted,
+    },
+    {
       reason: "only the stopped operator can exempt its pod from the spread constraints",
       applies: ({ events, pod }) =>
         has(events, "stopOperator") && schedulerMessage(pod).includes("topology spread"),
     },
     {
-      // The operator reads the addresses of the pods from the API server.
+      // The operator reads the addresses of the pods from the API server, and tells them at the
+      // admin port, which a request for a recovery blocks.
       reason: "it has restarted, and neither DNS nor the operator can tell it where its peers are",
-      applies: ({ events, killedContainers, before, member, hasLostPod }) =>
+      applies: ({ events, hasRestarted }) =>
         has(events, "stopDns") &&
-        (has(events, "stopOperator") || has(events, "stopApiServer")) &&
-        (hasLostPod ||
-          killedContainers.has(containerOf(podAt(before, member.ordinal))?.containerID)),
+        (["stopOperator", "stopApiServer", "askForRecovery"] as const).some((kind) =>
+          has(events, kind),
+        ) &&
+        hasRestarted,
     },
   ];
 
@@ -85,7 +93,10 @@ export function excuseOf(member: MemberStatus, world: World, trouble: Trouble): 
   const pod = podAt(world, member.ordinal);
   const hasLostPod =
     pod === undefined || pod.metadata.uid !== podAt(trouble.before, member.ordinal)?.metadata.uid;
-  const facts = { ...trouble, member, pod, hasLostPod, machine: machineAt(world, member.ordinal) };
+  const { containerID } = containerOf(podAt(trouble.before, member.ordinal)) ?? {};
+  const hasRestarted = hasLostPod || trouble.killedContainers.has(containerID);
+  const machine = machineAt(world, member.ordinal);
+  const facts = { ...trouble, member, pod, hasLostPod, hasRestarted, machine };
   return EXCUSES.find(({ applies }) => applies(facts))?.reason ?? null;
 }
 

@@ -10,6 +10,9 @@ export type TroubleEvent =
   | { readonly kind: "deleteClaim"; readonly ordinal: number; readonly withPod: boolean }
   | { readonly kind: "quota"; readonly resource: "pods" | "persistentvolumeclaims" }
   | { readonly kind: "scale"; readonly replicas: number }
+  /** The other members are cut off from the operator, and the request names none of them. */
+  | { readonly kind: "askForRecovery"; readonly ordinal: number }
+  | { readonly kind: "deleteSecrets" }
   | { readonly kind: "stopDns" | "stopOperator" | "stopApiServer" | "changeTemplate" };
 
 /** The events of a round begin in this order, each followed by its pause, and then overlap. */
@@ -54,6 +57,8 @@ function drawEvent(random: Random, replicas: number): TroubleEvent {
     [3, { kind: "cut", ordinal, isOutOfService: random.chance(50) }],
     [3, { kind: "stopDns" }],
     [3, { kind: "stopOperator" }],
+    [3, { kind: "deleteSecrets" }],
+    [3, { kind: "askForRecovery", ordinal }],
     [2, { kind: "stopApiServer" }],
     [2, { kind: "scale", replicas: replicas === 3 ? 5 : 3 }],
     [2, { kind: "changeTemplate" }],

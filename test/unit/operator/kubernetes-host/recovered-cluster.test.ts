@@ -18,9 +18,9 @@ function changeStatus(world: World, status: object): void {
 describe("clearing a wrong entry in the list of abandoned clusters", () => {
   /** Returns the resource as an operator saw it before anything else happened. */
   async function listRunningCluster(world: World): Promise<RaftCluster> {
+    await world.host.ensure((await world.observe()).cluster, workload(1, "i"), SIGNAL);
     changeStatus(world, { clusterID: "running" });
     const { cluster } = await world.observe();
-    await world.host.ensure(cluster, workload(1, "i"), SIGNAL);
     for (const clusterId of ["earlier", "running"]) {
       await world.host.setAbandoned(cluster, { clusterId, isOver: false }, SIGNAL);
     }

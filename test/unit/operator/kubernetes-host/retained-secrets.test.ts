@@ -19,6 +19,7 @@ import {
   workload,
   type World,
 } from "./kubernetes-world.ts";
+import { KubernetesRotation } from "../../../../src/operator/kubernetes-host/kubernetes-rotation.ts";
 
 const NAMES = retainedSecretNames("demo");
 const COMPACTION = { maxAgeSeconds: 86_400, maxRevisions: 5000 };
@@ -47,6 +48,10 @@ async function writeStatus(world: World, status: RaftClusterStatus): Promise<voi
   await world.host.writeStatus((await world.observe()).cluster, status, SIGNAL);
 }
 
+function rotationOf({ api }: World): KubernetesRotation {
+  return new KubernetesRotation({ client: api.client, users: () => Promise.resolve([]) });
+}
+
 function changeSpec({ server }: World, spec: object): void {
   server.change("raftclusters", "demo", { spec });
 }
@@ -69,7 +74,7 @@ async function deleteCluster(world: World): Promise<void> {
   await host.deleteWorkload(cluster, SIGNAL);
   await host.removeFinalizer(cluster, SIGNAL);
   const objects = [
-    ...[...NAMES, "demo-tls"].map((name) => ["secrets", name] as const),
+    ...[...NAMES, "demo-tls", "demo-rotation"].map((name) => ["secrets", name] as const),
     ["services", "demo-peers"],
     ["services", "demo-client"],
     ["poddisruptionbudgets", "demo"],
@@ -340,6 +345,90 @@ describe("retained Secrets", () => {
 
     expect([error.code, credentials(world)]).toEqual(["CONFLICT", before]);
     expect(world.server.get("statefulsets", "demo")).not.toBeNull();
+  });
+});
+
+describe("the Secret of the admin token", () => {
+  it("is created again only by a rotation, and then lists the abandoned clusters", async () => {
+    await using world = await startCluster();
+    const abandoned = { clusterIDs: ["first"], volumes: [] };
+    await writeStatus(world, { clusterID: "second", abandoned });
+    world.server.remove("secrets", "demo-admin-token");
+
+    await reconcile(world);
+    expect(world.server.get("secrets", "demo-admin-token")).toBeNull();
+
+    const { cluster } = await world.observe();
+    await rotationOf(world).replaceToken(cluster, "another", SIGNAL);
+    expect(await world.host.sharedFiles(cluster, SIGNAL)).toEqual({
+      adminToken: "another",
+      abandonedClusterIds: ["first"],
+    });
+  });
+});
+
+describe("the record of a rotation", () => {
+  const WAITING = {
+    id: "r1",
+    credentials: ["admin-token", "users-ca"],
+    unfinished: ["members-ca"],
+    phase: "WaitingForClients",
+    since: "2026-01-01T00:00:00Z",
+    message: "",
+  } as const;
+
+  async function startRotation(): Promise<World> {
+    const world = await startCluster();
+    await writeStatus(world, { clusterID: "first", rotation: WAITING });
+    await rotationOf(world).writePending((await world.observe()).cluster, "new ones", SIGNAL);
+    return world;
+  }
+
+  async function kept(world: World): Promise<readonly unknown[]> {
+    const { cluster } = await world.observe();
+    const { retained } = await world.host.sharedFiles(cluster, SIGNAL);
+    return [retained?.rotation, await rotationOf(world).readPending(cluster, SIGNAL)];
+  }
+
+  it.each([
+    ["its volumes are adopted", false],
+    ["its backup is restored", true],
+  ])("outlives the resource together with the new credentials if %s", async (_, isRestored) => {
+    await using world = await startRotation();
+    await recreate(world, isRestored ? { spec: RESTORING, keepsVolume: false } : {});
+    if (isRestored) {
+      await finishRestore(world, "default/demo/first/1.snapshot");
+    }
+
+    await reconcile(world);
+    await writeStatus(world, { clusterID: isRestored ? "second" : "first" });
+
+    expect(await kept(world)).toEqual([{ ...WAITING, message: expect.any(String) }, "new ones"]);
+  });
+
+  it("is wiped together with the new credentials before an empty cluster starts", async () => {
+    await using world = await startRotation();
+    await recreate(world, { keepsVolume: false });
+
+    await reconcile(world);
+    await writeStatus(world, { clusterID: "second" });
+
+    expect(await kept(world)).toEqual([undefined, ""]);
+  });
+
+  it("says that the rotation has failed if one Secret is from before its end", async () => {
+    await using world = await startRotation();
+    const { annotations } = world.server.get("secrets", "demo-users")!.metadata;
+    const complete = { ...WAITING, phase: "Complete", since: "2026-01-02T00:00:00Z" } as const;
+    await writeStatus(world, { clusterID: "first", rotation: complete });
+    await recreate(world);
+    world.server.change("secrets", "demo-users", { metadata: { annotations } });
+
+    await reconcile(world);
+    await writeStatus(world, { clusterID: "first" });
+
+    const message = expect.stringContaining("different moments");
+    expect((await kept(world))[0]).toEqual({ ...complete, phase: "Failed", message });
   });
 });
 

@@ -40,6 +40,7 @@ const CASES: Readonly<Record<DegradedReason, Case>> = {
     stalled: "False",
     isReady: true,
   },
+  SecretMissing: { arrange: clusterOfThree(deleteToken), stalled: "True" },
   IdentityMismatch: {
     arrange: () => {
       const world = new FakeWorld();
@@ -102,6 +103,12 @@ const CASES: Readonly<Record<DegradedReason, Case>> = {
   },
 };
 
+function deleteToken(world: FakeWorld): void {
+  const observe = world.observe.bind(world);
+  world.observe = async () => ({ ...(await observe())!, usesSecrets: true });
+  world.sharedFiles = () => Promise.resolve({ adminToken: null, abandonedClusterIds: [] });
+}
+
 async function startCrashLoop(): Promise<FakeWorld> {
   const world = await startCluster(3);
   world.starting.add(2);
@@ -137,6 +144,22 @@ describe("what is Degraded", () => {
       expect(world.condition("Stalled")).toBe("False/NotStalled");
       expect(world.condition("Reconciling")).toMatch(isReady ? /^False/ : /^True/);
     }
+  });
+});
+
+describe("a missing Secret", () => {
+  it("is named with both ways out, is looked for often, and keeps every pod running", async () => {
+    const world = await startCluster(3);
+    const uids = [0, 1, 2].map((ordinal) => uidOf(world, ordinal));
+    deleteToken(world);
+    world.starting.add(2);
+    world.changeSpec({ logLevel: "debug" });
+
+    expect(await lookOnce(world)).toBe(2000);
+
+    expect(world.message("Stalled")).toMatch(/demo-admin-token.*put it back.*rotate all --skip/);
+    expect(world.writes.filter((write) => write.startsWith("deletePod"))).toEqual([]);
+    expect([0, 1, 2].map((ordinal) => uidOf(world, ordinal))).toEqual(uids);
   });
 });
 

@@ -23,6 +23,9 @@ import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { MemoryCertificates } from "../../../support/memory-certificates.ts";
 import { PLAIN_HOST, PLAIN_POD, PLAIN_NODE } from "../../../support/plain-observation.ts";
 import { sampleCluster } from "../crd/sample-cluster.ts";
+import type { RetainedStatus } from "../../../../src/operator/crd/retention.ts";
+import type { SharedFiles } from "../../../../src/operator/facts/host.ts";
+import { secretRecords } from "../../../../src/operator/verdicts/missing-secrets.ts";
 
 /** What a client or a member presents, and what it trusts. */
 export interface Caller {
@@ -49,6 +52,10 @@ export class RotationWorld implements RotationHost {
     status: { clusterID: "c1", tls: {} },
   };
   tokens: StoredTokens = { current: "the first token", accepted: [] };
+  /** False once the Secret of the admin token is deleted. The members keep what they have. */
+  hasToken = true;
+  /** What is recorded on the Secrets. */
+  retained: RetainedStatus | undefined;
   pending = "";
   members: readonly Member[] = [];
   raftUsers: readonly UserProgress[] = [];
@@ -114,8 +121,8 @@ export class RotationWorld implements RotationHost {
 
   load(isLoaded: () => boolean = () => true): void {
     for (const member of this.members) {
-      member.tokens = isLoaded() ? this.tokens : member.tokens;
-      member.files = isLoaded() ? this.certificates.files! : member.files;
+      member.tokens = isLoaded() && this.hasToken ? this.tokens : member.tokens;
+      member.files = (isLoaded() ? this.certificates.files : null) ?? member.files;
     }
   }
 
@@ -131,14 +138,21 @@ export class RotationWorld implements RotationHost {
   async round(): Promise<void> {
     const { cluster, nowMs } = this;
     const { files } = this.certificates;
-    await keepCredentials(
+    const isReached = ({ tokens }: Member): boolean =>
+      this.hasToken &&
+      files !== null &&
+      [tokens.current, ...tokens.accepted].includes(this.tokens.current);
+    const observation = await keepCredentials(
       {
         ...PLAIN_HOST,
+        ...(await this.sharedFiles()),
+        usesSecrets: true,
         cluster,
         workload: null,
         volumes: [],
-        pods: this.members.map(observe),
-        adminToken: this.tokens.current,
+        pods: this.members.map((member, ordinal) =>
+          observe(isReached(member) ? member : { ...member, state: "unreachable" }, ordinal),
+        ),
         certificates: files && parsed(files),
       },
       {
@@ -150,6 +164,19 @@ export class RotationWorld implements RotationHost {
       },
       new AbortController().signal,
     );
+    const { missingSecrets: _before, ...status } = this.cluster.status ?? {};
+    this.cluster = { ...this.cluster, status: { ...status, ...secretRecords(observation) } };
+  }
+
+  async sharedFiles(): Promise<SharedFiles> {
+    const { hasToken, tokens, retained } = this;
+    return hasToken
+      ? { adminToken: tokens.current, abandonedClusterIds: [], ...(retained && { retained }) }
+      : { adminToken: null, abandonedClusterIds: [] };
+  }
+
+  async replaceToken(_cluster: RaftCluster, current: string): Promise<void> {
+    this.#write("secret", () => ([this.hasToken, this.tokens] = [true, { current, accepted: [] }]));
   }
 
   async writeStatus(_cluster: RaftCluster, status: RaftClusterStatus): Promise<RaftCluster> {
