@@ -368,7 +368,7 @@ spec:
                                 type: integer
                                 format: int64
                         topologySpreadConstraints:
-                          description: Constraints for spreading the members. They replace the default constraint, which prefers different zones but does not require them (`ScheduleAnyway`).
+                          description: Constraints for spreading the members. They replace the default constraint, which prefers different zones but does not require them (`ScheduleAnyway`). A constraint without a `labelSelector` counts the cluster's own pods.
                           type: array
                           maxItems: 8
                           x-kubernetes-list-type: atomic
@@ -379,8 +379,8 @@ spec:
                             - rule: ((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || self.all(c, !has(c.minDomains) || c.whenUnsatisfiable == 'DoNotSchedule')
                               message: "must have whenUnsatisfiable DoNotSchedule where minDomains is set"
                               optionalOldSelf: true
-                            - rule: ((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || self.all(c, !((has(c.matchLabelKeys) && c.matchLabelKeys.size() > 0)) || has(c.labelSelector))
-                              message: "must have a labelSelector where matchLabelKeys is set"
+                            - rule: ((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || self.all(c, !has(c.matchLabelKeys) || has(c.labelSelector) || c.matchLabelKeys.all(key, key != 'raft.crabmq.io/cluster'))
+                              message: "must have a labelSelector where matchLabelKeys has raft.crabmq.io/cluster, because the default selector uses that label"
                               optionalOldSelf: true
                             - rule: ((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || self.all(c, !has(c.matchLabelKeys) || c.matchLabelKeys.all(key, (key.size() <= 317 && key.indexOf('/') <= 253 && key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))))
                               message: "must have matchLabelKeys of at most 63 letters, digits, '-', '_' and '.', with a letter or digit at both ends, and a DNS name and '/' before it if wanted"
@@ -466,7 +466,7 @@ spec:
                                           x-kubernetes-list-type: atomic
                                           items: {type: string, maxLength: 63}
                         affinity:
-                          description: The affinity of the members' pods. It replaces the default anti-affinity, which prefers a different Kubernetes node for each member but does not require it.
+                          description: The affinity of the members' pods. It replaces the default anti-affinity, which prefers a different Kubernetes node for each member but does not require it. A term of `podAntiAffinity` without a `labelSelector` selects the cluster's own pods.
                           type: object
                           properties:
                             nodeAffinity:

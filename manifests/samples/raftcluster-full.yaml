@@ -68,17 +68,11 @@ spec:
             - weight: 100
               podAffinityTerm:
                 topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    raft.crabmq.io/cluster: full
       # Replaces the operator's own spread over zones, which is this:
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels:
-              raft.crabmq.io/cluster: full
 
   # Members start an election after one to two times tickMs * electionTicks without a leader. electionTicks must be at least 5 times heartbeatTicks.
   # A change replaces the pods one at a time.

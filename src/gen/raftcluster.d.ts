@@ -139,7 +139,7 @@ export interface SpecFields {
         /** How many seconds a pod stays on a Kubernetes node after it got a taint with the effect NoExecute. If unset, forever. */
         readonly tolerationSeconds?: number;
       }[];
-      /** Constraints for spreading the members. They replace the default constraint, which prefers different zones but does not require them (`ScheduleAnyway`). */
+      /** Constraints for spreading the members. They replace the default constraint, which prefers different zones but does not require them (`ScheduleAnyway`). A constraint without a `labelSelector` counts the cluster's own pods. */
       readonly topologySpreadConstraints?: readonly {
         /** How many more pods one domain may have than another. */
         readonly maxSkew: number;
@@ -170,7 +170,7 @@ export interface SpecFields {
           }[];
         };
       }[];
-      /** The affinity of the members' pods. It replaces the default anti-affinity, which prefers a different Kubernetes node for each member but does not require it. */
+      /** The affinity of the members' pods. It replaces the default anti-affinity, which prefers a different Kubernetes node for each member but does not require it. A term of `podAntiAffinity` without a `labelSelector` selects the cluster's own pods. */
       readonly affinity?: {
         /** Kubernetes nodes that the pods must or should run on. */
         readonly nodeAffinity?: {

@@ -531,8 +531,8 @@ export const RESOURCE_SCHEMA = {
            "when": "always"
           },
           {
-           "rule": "((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || self.all(c, !((has(c.matchLabelKeys) && c.matchLabelKeys.size() > 0)) || has(c.labelSelector))",
-           "message": "must have a labelSelector where matchLabelKeys is set",
+           "rule": "((self in [dyn(oldSelf)] || optional.of(self) in [dyn(oldSelf)])) || self.all(c, !has(c.matchLabelKeys) || has(c.labelSelector) || c.matchLabelKeys.all(key, key != 'raft.crabmq.io/cluster'))",
+           "message": "must have a labelSelector where matchLabelKeys has raft.crabmq.io/cluster, because the default selector uses that label",
            "when": "always"
           },
           {

@@ -109,7 +109,7 @@ const SPREAD_CONSTRAINTS: readonly Row[] = [
     "accepted",
     [{ ...ZONE, labelSelector: SELECTOR, matchLabelKeys: ["c"] }],
   ],
-  ["matchLabelKeys without a selector", "refused", [{ ...ZONE, matchLabelKeys: ["c"] }]],
+  ["matchLabelKeys without a selector", "accepted", [{ ...ZONE, matchLabelKeys: ["c"] }]],
   ["empty matchLabelKeys", "accepted", [{ ...ZONE, matchLabelKeys: [] }]],
   [
     "matchLabelKeys that are no keys",

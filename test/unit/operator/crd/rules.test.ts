@@ -88,6 +88,17 @@ const PAIRS: readonly (readonly [path: string, accepted: unknown, refused: unkno
     [{ ...SPREAD, matchLabelKeys: ["a"] }],
   ],
   [
+    `${CLUSTER}.podTemplate.spec.topologySpreadConstraints`,
+    [{ topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule", matchLabelKeys: ["b"] }],
+    [
+      {
+        topologyKey: "zone",
+        whenUnsatisfiable: "DoNotSchedule",
+        matchLabelKeys: ["raft.crabmq.io/cluster"],
+      },
+    ],
+  ],
+  [
     `${CLUSTER}.podTemplate.spec.affinity.podAffinity.requiredDuringSchedulingIgnoredDuringExecution`,
     [{ topologyKey: "zone", namespaces: ["a"] }],
     [{ topologyKey: "zone", namespaces: ["A"] }],
