@@ -1325,11 +1325,18 @@ spec:
     - name: raft-members
       rules:
         - alert: RaftClusterUnavailable
-          # The second half also sees a cluster whose members are all gone.
+          # The second part also sees a cluster whose members are all gone, and the third one whose
+          # members neither the operator nor Prometheus can reach.
           expr: |
             max by (namespace, raftcluster) (raft_has_leader) == 0
               or
             max by (namespace, raftcluster) (raft_operator_cluster_condition{condition="Available", status="False", reason!~"Deleting|NotInitialized|Suspended"}) == 1
+              or
+            (
+              max by (namespace, raftcluster) (raft_operator_cluster_condition{condition="Available", status="Unknown"}) == 1
+                unless on (namespace, raftcluster)
+              raft_has_leader == 1
+            )
           for: 1m
           labels:
             severity: critical
@@ -1337,11 +1344,11 @@ spec:
             summary: A cluster has no leader
             description: >-
               RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} has no leader with a
-              healthy majority, so it accepts no writes. `kubectl describe raft
+              healthy majority, or none that can be reached. `kubectl describe raft
               {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}` names the missing
-              members: bring their pods back, and delete no volume. If a majority of the volumes is
-              destroyed, run `kubectl raft recover {{ $labels.raftcluster }} --namespace
-              {{ $labels.namespace }}`.
+              members: bring their pods back, and delete no volume. Members that are only cut off may
+              still accept writes. If a majority of the volumes is destroyed, run `kubectl raft
+              recover {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}`.
             runbook_url: docs/reference/alerts.md#raftclusterunavailable
         - alert: RaftMemberDown
           # The second half sees a member that others can connect to, but that cannot serve. Without

@@ -24,8 +24,9 @@ const raiseLimit = (name: string): string =>
 export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>>> = {
   Availability: {
     RaftClusterUnavailable: {
-      when: "no member knows a leader, or the condition `Available` is False although the cluster is not being created, suspended or deleted",
-      meaning: "The cluster accepts no writes and no linearizable reads.",
+      when: "no member knows a leader, the condition `Available` is Unknown and no member reports a leader, or that condition is False although the cluster is not being created, suspended or deleted",
+      meaning:
+        "The cluster accepts no writes and no linearizable reads, unless a majority of its members is only cut off from Prometheus and the operator.",
       steps: [
         lookUp("Available"),
         "Bring back the pods that the message names. **Delete no volume.**",

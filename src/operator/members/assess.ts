@@ -38,7 +38,10 @@ export interface Assessment {
    * passed its readiness probe yet, or a node that has only just lost its leader.
    */
   readonly unhealthy: readonly string[];
-  /** The number of voters whose pod has started but does not respond. They may be up or down. */
+  /**
+   * The number of voters that do not respond, but may still serve clients: their pod has started,
+   * is being deleted, or is on a Kubernetes node that reports nothing.
+   */
   readonly silentVoters: number;
 }
 
@@ -77,7 +80,11 @@ export function assess(observation: ClusterObservation): Assessment {
     silentVoters: voters.filter((member) =>
       observation.pods.some(
         ({ pod, report }) =>
-          pod.ordinal === member.ordinal && pod.running && report.kind === "unreachable",
+          pod.ordinal === member.ordinal &&
+          report.kind === "unreachable" &&
+          (pod.running ||
+            pod.terminating ||
+            silentMachineSentence(observation, pod.machine) !== null),
       ),
     ).length,
   };

@@ -1,13 +1,12 @@
 import type { RestoreStatus } from "../crd/api-types.ts";
-import { podName } from "../crd/names.ts";
 import { isAbandoned } from "../facts/abandoned-clusters.ts";
 import type { NodeStatus } from "../admin/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { isStoppedByDamage } from "./damage.ts";
-import { abandonedOrdinals, rangeOf } from "./ordinals.ts";
+import { rangeOf } from "./ordinals.ts";
 
 /** The ordinals from `firstOrdinal` to `size` - 1, which have pods. */
-type PodRange = Pick<RestoreStatus, "firstOrdinal" | "size">;
+export type PodRange = Pick<RestoreStatus, "firstOrdinal" | "size">;
 
 /**
  * Chooses the ordinal of a restore's new volume, so that all members of the new cluster find free
@@ -52,22 +51,6 @@ export function endsProcesses(
   { setsVolumesAside }: ClusterObservation,
 ): boolean {
   return phase === "Stopping" && setsVolumesAside && (!access || access.isFinal === true);
-}
-
-/**
- * Returns the pods that may run a member of the old cluster, but do not respond. Nobody knows
- * whether such a member is down, or is only cut off and still accepts writes.
- */
-export function unreachablePods(
-  restore: RestoreStatus,
-  observation: ClusterObservation,
-): readonly string[] {
-  const { cluster, pods } = observation;
-  const earlier = abandonedOrdinals(observation);
-  return rangeOf(restore.firstOrdinal, restore.size - restore.firstOrdinal)
-    .filter((ordinal) => !earlier.includes(ordinal))
-    .filter((at) => pods.find(({ pod }) => pod.ordinal === at)?.report.kind !== "answered")
-    .map((ordinal) => podName(cluster.metadata.name, ordinal));
 }
 
 /** Returns the pods that respond, and have not reported that they serve nobody any more. */

@@ -317,7 +317,7 @@ function restoreStep(facts: Facts): Step | null {
 
 function recoveryStep(facts: Facts): Step | null {
   const { observation, context } = facts;
-  const decision = activeRestore(observation.cluster) === null ? decideRecovery(observation) : null;
+  const decision = decideRecovery(facts);
   switch (decision?.kind) {
     case undefined:
       return null;
@@ -337,6 +337,7 @@ function recoveryStep(facts: Facts): Step | null {
         storeID: node.storeId,
         clusterID: context.newClusterId,
         abandonedClusterID: node.clusterId,
+        down: decision.down,
         startedAt: rfc3339(facts.nowMs),
       };
       const message = `the quorum is lost: beginning the new cluster ${recovery.clusterID} with ${pod.name}`;

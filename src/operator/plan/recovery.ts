@@ -1,6 +1,7 @@
 import type { AbandonedStatus, RaftClusterStatus, RecoveryStatus } from "../crd/api-types.ts";
 import { RECOVER_FROM } from "../crd/api-types.ts";
-import { parseRecoverFrom, RECOVER_FROM_FORM } from "../crd/recovery-request.ts";
+import { parseRecoverFrom, RECOVER_FROM_FORM, type RecoverFrom } from "../crd/recovery-request.ts";
+import { activeRestore } from "../crd/restore.ts";
 import { isAbandoned, isWronglyAbandoned } from "../facts/abandoned-clusters.ts";
 import type { RecoverCall } from "../admin/admin-client.ts";
 import type { PodRemoval } from "../facts/host.ts";
@@ -9,9 +10,17 @@ import { type AssignedPod, assignedPods, leaderOf } from "../members/identity.ts
 import type { ClusterObservation } from "../facts/ask.ts";
 import { highestRevision } from "../facts/passed-revision.ts";
 import { majorityOf, type PlanFacts } from "../members/membership-view.ts";
-import { abandonedOrdinals } from "../members/ordinals.ts";
+import { conditionOf } from "../verdicts/verdict.ts";
+import { type Unaccounted, unaccountedPods, whyNotAbandoned } from "./abandonment.ts";
 import type { SurvivorCall } from "./step.ts";
 import { whyTooOld } from "../facts/old-members.ts";
+import { workloadFirstOrdinal, workloadSize } from "./workload.ts";
+
+/**
+ * A request waits only during this first part of an outage, in which Kubernetes may not have
+ * noticed a dead node yet. Without a limit, a forgotten request would take effect days later.
+ */
+const WAIT_MAX_MS = 600_000;
 
 /**
  * The next step of recovering from a permanent loss of quorum. A user has to ask for the recovery
@@ -24,7 +33,7 @@ export type RecoveryDecision =
    * a recovery.
    */
   | { readonly kind: "refuse"; readonly why: string }
-  | { readonly kind: "reserve"; readonly survivor: AssignedPod }
+  | { readonly kind: "reserve"; readonly survivor: AssignedPod; readonly down: readonly string[] }
   /**
    * The old cluster has regained its quorum before the member chosen to start a new cluster left
    * it, so the recovery is cancelled.
@@ -53,41 +62,52 @@ export type RecoveryDecision =
  * Decides the next step of a recovery from a permanent loss of quorum. Returns null if no recovery
  * is requested or in progress.
  */
-export function decideRecovery(observation: ClusterObservation): RecoveryDecision | null {
-  const { status, metadata } = observation.cluster;
-  const request = metadata.annotations?.[RECOVER_FROM];
-  const recovery = status?.recovery;
+export function decideRecovery(facts: PlanFacts): RecoveryDecision | null {
+  const { cluster } = facts.observation;
+  const request = cluster.metadata.annotations?.[RECOVER_FROM];
+  const recovery = cluster.status?.recovery;
+  const isRestoring = activeRestore(cluster) !== null;
   if (recovery !== undefined) {
-    return continueRecovery(observation, recovery, request);
+    return isRestoring ? null : continueRecovery(facts, recovery, request);
   }
-  return request === undefined ? null : startRecovery(observation, request, whyNotLost);
+  if (request === undefined) {
+    return null;
+  }
+  return isRestoring
+    ? refusalOf("a restore is in progress: finish it, or end it with kubectl raft restore --cancel")
+    : startRecovery(facts, request, whyNotLost);
 }
 
 function startRecovery(
-  observation: ClusterObservation,
-  request: string,
+  facts: PlanFacts,
+  text: string,
   whyNot: typeof whyNotLost,
 ): RecoveryDecision {
+  const { observation } = facts;
+  const { cluster, pods } = observation;
   const tooOld = whyTooOld(observation);
   if (tooOld !== null) {
     return refusalOf(tooOld);
   }
-  const parsed = parseRecoverFrom(request);
-  if (parsed === null) {
-    return refusalOf(`${JSON.stringify(request)} is not ${RECOVER_FROM_FORM}`);
+  const request = parseRecoverFrom(text);
+  if (request === null) {
+    return refusalOf(
+      `${JSON.stringify(text)} is not ${RECOVER_FROM_FORM}: use kubectl raft recover from the operator's release, because 0.7.0 does not name the cluster's id`,
+    );
   }
-  const { podName, storeId } = parsed;
-  const { cluster, pods } = observation;
+  const { clusterId, podName, storeId } = request;
+  const present = cluster.status?.clusterID ?? clusterId;
+  if (present !== clusterId) {
+    return refusalOf(`the request is for cluster ${clusterId}, but this is cluster ${present}`);
+  }
   const seen = pods.find(({ pod }) => pod.name === podName);
   if (seen === undefined) {
     return refusalOf(`there is no pod ${podName}`);
   }
   const { report } = seen;
   if (report.kind === "unreachable") {
-    // A request that a restore has overtaken must not hold up the restored cluster.
-    return abandonedOrdinals(observation).includes(seen.pod.ordinal)
-      ? refusalOf(`${podName} has no data of this cluster`)
-      : { kind: "wait" };
+    const why = whyNot(observation, clusterId);
+    return why === null ? waitOrRefuse(facts, `${podName} does not respond`) : refusalOf(why);
   }
   if (report.status.storeId !== storeId) {
     return refusalOf(`${podName} is on store ${report.status.storeId}, not on ${storeId}`);
@@ -97,7 +117,6 @@ function startRecovery(
   // earlier recovery from quorum loss has replaced.
   const survivor =
     report.status.state === "Assigned" ? { pod: seen.pod, node: report.status } : null;
-  const clusterId = cluster.status?.clusterID ?? survivor?.node.clusterId;
   if (survivor === null || survivor.node.clusterId !== clusterId) {
     return refusalOf(`${podName} has no data of this cluster`);
   }
@@ -108,8 +127,39 @@ function startRecovery(
   }
   const why = isLeftBehind(observation, survivor)
     ? whyReplaced(observation, survivor)
-    : whyNot(observation, survivor.node.clusterId);
-  return why === null ? { kind: "reserve", survivor } : refusalOf(why);
+    : whyNot(observation, clusterId);
+  return why === null ? reserve(facts, survivor, request) : refusalOf(why);
+}
+
+function reserve(facts: PlanFacts, survivor: AssignedPod, request: RecoverFrom): RecoveryDecision {
+  const { down, podName, keepsRevision } = request;
+  const pods = unaccountedIn(facts, down);
+  const why = whyNotAbandoned(pods);
+  if (why === null) {
+    return { kind: "reserve", survivor, down };
+  }
+  if (pods.unnamed.length === 0) {
+    return waitOrRefuse(facts, why);
+  }
+  const { name, namespace } = facts.observation.cluster.metadata;
+  const program = facts.observation.setsVolumesAside ? "raftctl" : "kubectl raft";
+  return refusalOf(
+    `${why}: once you are certain that they are down, run ${program} recover ${name} --namespace ${namespace} --from ${podName}${keepsRevision ? " --keep-revision" : ""} --down ${[...down, ...pods.unnamed].join(",")}`,
+  );
+}
+
+function unaccountedIn(facts: PlanFacts, down: readonly string[]): Unaccounted {
+  const range = { firstOrdinal: workloadFirstOrdinal(facts) ?? 0, size: workloadSize(facts) };
+  return unaccountedPods(facts.observation, range, down);
+}
+
+function waitOrRefuse({ observation, nowMs }: PlanFacts, why: string): RecoveryDecision {
+  const available = conditionOf(observation.cluster, "Available");
+  const isLate =
+    available !== undefined &&
+    available.status !== "True" &&
+    nowMs - Date.parse(available.lastTransitionTime) >= WAIT_MAX_MS;
+  return isLate ? refusalOf(`${why}: ask again once that has changed`) : { kind: "wait" };
 }
 
 /**
@@ -134,10 +184,11 @@ function refusalOf(why: string): RecoveryDecision {
 }
 
 function continueRecovery(
-  observation: ClusterObservation,
+  facts: PlanFacts,
   recovery: RecoveryStatus,
   request: string | undefined,
 ): RecoveryDecision {
+  const { observation } = facts;
   const survivor = observation.pods.flatMap(({ pod, report }) =>
     report.kind === "answered" &&
     report.status.state === "Assigned" &&
@@ -150,6 +201,7 @@ function continueRecovery(
       ? { kind: "finish", recovery, survivor }
       : { kind: "forgetRequest" };
   }
+  const own = ownRequest(recovery, request);
   // A recovery from quorum loss starts a new cluster from one surviving member, and is cancelled if
   // the old cluster regains its quorum first. If that member is stopping, does not respond or
   // cannot open its database, it may already have left the old cluster. The old cluster must then
@@ -157,25 +209,58 @@ function continueRecovery(
   const isUsable = survivor !== undefined && !isStoppedByDamage(survivor.node);
   if (isUsable && !survivor.node.stopping) {
     const why =
-      whyNotLost(observation, recovery.abandonedClusterID) ??
+      whyGivenUp(facts, recovery, own) ??
       (survivor.node.givenUpClusterIds?.includes(recovery.clusterID) === true
-        ? "the cluster had a quorum again meanwhile"
+        ? "the survivor had already been told that the recovery is cancelled"
         : null);
     return why === null
-      ? { kind: "recover", recovery, survivor, raise: raiseFor(observation, request) }
+      ? { kind: "recover", recovery, survivor, raise: raiseFor(observation, own) }
       : { kind: "giveUp", recovery, survivor, why };
   }
   // A recovery from quorum loss is waiting for the surviving member that was chosen to start the
   // new cluster. That member may never come back either, so the user can name another one.
-  const isForAnother =
-    request !== undefined && parseRecoverFrom(request)?.storeId !== recovery.storeID;
   const goesOnAnyway = isUsable ? whyNotLost : () => null;
-  return isForAnother ? startRecovery(observation, request, goesOnAnyway) : { kind: "wait" };
+  return request !== undefined && own === null
+    ? startRecovery(facts, request, goesOnAnyway)
+    : { kind: "wait" };
+}
+
+/**
+ * Returns the request if it names the survivor of this recovery, or else null. A recovery that
+ * operator 0.7.0 has begun has a request without the cluster's id.
+ */
+function ownRequest(recovery: RecoveryStatus, text = ""): RecoverFrom | null {
+  const request =
+    parseRecoverFrom(text) ?? parseRecoverFrom(`${recovery.abandonedClusterID}/${text}`);
+  return request?.storeId === recovery.storeID ? request : null;
+}
+
+/**
+ * Makes the checks of a recovery's start again, before its survivor is called. A cluster that was
+ * abandoned for good when the recovery began can never continue, so nothing is checked for it.
+ */
+function whyGivenUp(
+  facts: PlanFacts,
+  { abandonedClusterID, down = [] }: RecoveryStatus,
+  request: RecoverFrom | null,
+): string | null {
+  const { observation } = facts;
+  if (observation.cluster.status?.abandoned?.clusterIDs.includes(abandonedClusterID) === true) {
+    return null;
+  }
+  // The request counts too, because an older CRD drops `down` from the status.
+  const named = [...down, ...(request?.down ?? [])];
+  return (
+    whyNotLost(observation, abandonedClusterID) ?? whyNotAbandoned(unaccountedIn(facts, named))
+  );
 }
 
 /** Returns how a recovery raises the revision, or undefined if the user wants to keep it. */
-function raiseFor(observation: ClusterObservation, request = ""): RecoverCall["raise"] {
-  return parseRecoverFrom(request)?.keepsRevision === true
+function raiseFor(
+  observation: ClusterObservation,
+  request: RecoverFrom | null,
+): RecoverCall["raise"] {
+  return request?.keepsRevision === true
     ? undefined
     : { highestKnown: highestRevision(observation) };
 }
@@ -214,8 +299,8 @@ export function callOfSurvivor(
 }
 
 /**
- * Returns a sentence that explains why the cluster can continue without a recovery, or null if it
- * has lost its quorum.
+ * Returns a sentence that explains why the members that respond can continue without a recovery,
+ * or null if they are not a quorum.
  */
 function whyNotLost(observation: ClusterObservation, clusterId: string): string | null {
   const own = assignedPods(observation).filter(({ node }) => node.clusterId === clusterId);

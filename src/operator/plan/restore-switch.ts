@@ -4,8 +4,9 @@ import { retainedFor } from "../crd/retention.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { describeFailure } from "../crd/tenant-rules.ts";
 import { closedNow } from "../verdicts/closed.ts";
-import { endsProcesses, servingPods, unreachablePods } from "../members/restore-places.ts";
+import { endsProcesses, servingPods } from "../members/restore-places.ts";
 import { planAuthMode } from "../verdicts/auth-mode.ts";
+import { type Unaccounted, unaccountedPods } from "./abandonment.ts";
 import { lastCheck } from "./restore-access.ts";
 import {
   enter,
@@ -76,20 +77,9 @@ export function continueSwitch(facts: RestoreFacts): RestoreDecision | null {
     : open(facts);
 }
 
-/**
- * Returns the old pods that do not respond, and that the owner has not confirmed to be down. The
- * host of a local cluster ends the processes itself, so it needs no answer from them.
- */
-export function unconfirmedPods({
-  observation,
-  restore,
-  request,
-}: RestoreFacts): readonly string[] {
-  return observation.setsVolumesAside
-    ? []
-    : unreachablePods(restore, observation).filter(
-        (name) => request?.down?.includes(name) !== true,
-      );
+/** Returns the old pods that keep a restore from abandoning their cluster. */
+export function unconfirmedPods({ observation, restore, request }: RestoreFacts): Unaccounted {
+  return unaccountedPods(observation, restore, request?.down);
 }
 
 /** Each call for a member's status has told it that its cluster is abandoned. */
@@ -100,10 +90,10 @@ function stopMembers(facts: RestoreFacts): RestoreDecision | null {
   if (adminToken !== null && clusterIds.some((id) => !listed.includes(id))) {
     return { kind: "step", step: { kind: "abandonCluster", clusterIds } };
   }
-  const unreachable = unconfirmedPods(facts);
-  const awaited = [...servingPods(observation), ...unreachable];
+  const { unnamed, stillReady } = unconfirmedPods(facts);
+  const awaited = [...servingPods(observation), ...unnamed, ...stillReady];
   if (awaited.length > 0) {
-    return waitWith(facts, `waiting for ${someNames(awaited)} to stop serving`, unreachable);
+    return waitWith(facts, `waiting for ${someNames(awaited)} to stop serving`, unnamed);
   }
   const check = lastCheck(facts);
   if (check.kind === "pending") {

@@ -1,6 +1,5 @@
 import { isUnschedulable } from "../facts/placement.ts";
 import { assertNever } from "../../utils/assert.ts";
-import { someNames } from "../../utils/some-names.ts";
 import type { RestoreStatus } from "../crd/api-types.ts";
 import { STAGE_LIMITS_MS } from "../crd/archive-suspension.ts";
 import { CLOSED_TEXTS } from "../crd/closed-cluster.ts";
@@ -28,6 +27,7 @@ import {
   type RestoreInputs,
   waitWith,
 } from "./restore-decision.ts";
+import { whyNotAbandoned } from "./abandonment.ts";
 import { accessChanges, carryStep, type NewPod, refreshAccess } from "./restore-access.ts";
 import { abandonOld, continueSwitch, unconfirmedPods } from "./restore-switch.ts";
 import { workloadFirstOrdinal, workloadSize } from "./workload.ts";
@@ -240,7 +240,7 @@ function prove(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | 
       message: UNCONFIRMED,
       storeID: node.storeId,
       replacedRevision: highestRevision(observation),
-      unreachable: unconfirmedPods(facts),
+      unreachable: unconfirmedPods(facts).unnamed,
       ...accessChanges(facts, fresh),
     });
   }
@@ -273,17 +273,22 @@ function awaitOwner(
   fresh: NewPod,
 ): RestoreDecision | null {
   const { restore } = facts;
-  const unreachable = unconfirmedPods(facts);
-  if (request.confirm !== restore.clusterID || unreachable.length > 0) {
-    const message =
-      request.confirm === restore.clusterID
-        ? `waiting for ${someNames(unreachable)} to respond, or for the confirmation that they are down`
-        : UNCONFIRMED;
+  const pods = unconfirmedPods(facts);
+  const { unnamed: unreachable } = pods;
+  const why = whyNotAbandoned(pods);
+  const isConfirmed = request.confirm === restore.clusterID;
+  if (!isConfirmed || why !== null) {
+    const message = isConfirmed ? `waiting, because ${why}` : UNCONFIRMED;
     if (restore.phase !== "Prepared") {
       return enter(facts, "Prepared", { message, unreachable });
     }
     return hasLasted(facts, UNCONFIRMED_MAX_MS)
-      ? fail(facts, "the restore was not confirmed within an hour")
+      ? fail(
+          facts,
+          isConfirmed
+            ? `an hour has passed, and ${why}`
+            : "the restore was not confirmed within an hour",
+        )
       : (waitWith(facts, message, unreachable) ?? refreshAccess(facts, fresh));
   }
   return restore.phase === "Prepared" ? beginArchiving(facts) : awaitArchive(facts);

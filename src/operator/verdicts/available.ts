@@ -58,16 +58,23 @@ export function availableVerdict(facts: ConditionFacts): VerdictOf<"Available"> 
   if (observation.cluster.status?.clusterID === undefined) {
     return no("NotInitialized", "no cluster exists yet");
   }
+  const unreachable = unknown(
+    "AdminUnreachable",
+    `the operator cannot reach a majority, which may still serve clients: ${silentPods(facts)}`,
+  );
   if (leader !== null) {
-    if (quorum.healthyVoters < quorum.required) {
-      return leader.node.ready
-        ? no("QuorumLost", quorumSentence(quorum))
-        : no(
-            "NodeNotReady",
-            `${leader.pod.name} leads but is not ready: ${leader.node.notReadyReason}`,
-          );
+    if (quorum.healthyVoters >= quorum.required) {
+      return yes("QuorumHealthy", quorumSentence(quorum));
     }
-    return yes("QuorumHealthy", quorumSentence(quorum));
+    if (!leader.node.ready) {
+      return no(
+        "NodeNotReady",
+        `${leader.pod.name} leads but is not ready: ${leader.node.notReadyReason}`,
+      );
+    }
+    return quorum.healthyVoters + silentVoters >= quorum.required
+      ? unreachable
+      : no("QuorumLost", quorumSentence(quorum));
   }
   const answering = observation.pods.filter(
     ({ report }) =>
@@ -80,7 +87,7 @@ export function availableVerdict(facts: ConditionFacts): VerdictOf<"Available"> 
     return no("NoLeader", "the cluster has no leader: an election is still in progress");
   }
   if (answering + silentVoters >= required) {
-    return unknown("AdminUnreachable", `started but not answering: ${silentPods(facts)}`);
+    return unreachable;
   }
   const stopped = assignedPods(observation)
     .filter(({ node }) => isStoppedByDamage(node))

@@ -13,7 +13,7 @@ const CANNOT_START = /ErrImage|ImagePullBackOff|InvalidImageName|CreateContainer
 /** The reasons of the condition Available which mean that no working majority is known. */
 const OUTAGE_REASONS: ReadonlySet<string> = new Set(["QuorumLost", "NoLeader", "AdminUnreachable"]);
 
-/** Explains a loss of the quorum that is unlikely to end by itself, or returns null. */
+/** Explains a known or possible outage that is unlikely to end by itself, or returns null. */
 export function lastingOutageSentence(facts: ConditionFacts, available: Verdict): string | null {
   const { cluster, pods } = facts.observation;
   const { members, quorum } = facts.assessment;
@@ -26,7 +26,7 @@ export function lastingOutageSentence(facts: ConditionFacts, available: Verdict)
   );
   const stuck = voters.filter((seen) => isStuck(facts, seen));
   return quorum.voters - stuck.length < quorum.required || hasLasted(facts, voters)
-    ? `${available.message}; bring a majority of the members back, and delete no volume; if their volumes are gone for good, begin a new cluster with kubectl raft recover`
+    ? `${available.message}; bring a majority of the members back, and delete no volume; if they are down and their volumes are gone for good, begin a new cluster with kubectl raft recover`
     : null;
 }
 
@@ -50,17 +50,23 @@ function isStuck(facts: ConditionFacts, { pod, report }: ObservedPod): boolean {
   );
 }
 
-/** The pods' age counts too, because a resumed cluster was unavailable while suspended. */
+/**
+ * The pods' age counts too, because a resumed cluster was unavailable while suspended. An outage
+ * that has been reported does not start over when Available changes between False and Unknown.
+ */
 function hasLasted(
-  { observation, nowMs }: ConditionFacts,
+  { observation: { cluster }, nowMs }: ConditionFacts,
   voters: readonly ObservedPod[],
 ): boolean {
-  const before = conditionOf(observation.cluster, "Available");
+  const isLongAgo = (time: string | null): boolean =>
+    time !== null && nowMs - Date.parse(time) >= OUTAGE_PATIENCE_MS;
+  const before = conditionOf(cluster, "Available");
+  const isReported = OUTAGE_REASONS.has(conditionOf(cluster, "Stalled")?.reason ?? "");
   return (
-    before?.status === "False" &&
+    before !== undefined &&
+    before.status !== "True" &&
+    (isReported || isLongAgo(before.lastTransitionTime)) &&
     voters.length > 0 &&
-    [before.lastTransitionTime, ...voters.map(({ pod }) => pod.createdAt)].every(
-      (time) => time !== null && nowMs - Date.parse(time) >= OUTAGE_PATIENCE_MS,
-    )
+    voters.every(({ pod }) => isLongAgo(pod.createdAt))
   );
 }

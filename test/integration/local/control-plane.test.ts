@@ -60,7 +60,7 @@ it.skipIf(!existsSync(PROGRAM))(
     await rename(lagging, volume("0"));
     expect((await raftctl.run(...up, "--timeout=1")).code).toBe(69);
     await eventually(async () =>
-      expect(await raftctl.succeed("recover", "it")).toMatch(/^it-0 +\d/m),
+      expect((await raftctl.run("recover", "it")).stderr).toMatch(/^begin a new .* --from it-0\b/m),
     );
 
     const recovered = await raftctl.succeed("recover", "it", "--from=it-0", "--yes", "--json");

@@ -141,7 +141,9 @@ it("raises the log index in a recovery from quorum loss", async () => {
   await rm(join(folder, "volumes", "0"), { recursive: true });
   await shell.run("raftctl local up it --detach --timeout=1");
   await eventually(async () => {
-    expect((await shell.run("raftctl recover it")).stderr).toContain("with --from: it-1");
+    expect((await shell.run("raftctl recover it")).stderr).toMatch(
+      /^begin a new .* --from it-1\b/m,
+    );
   });
 
   const { code, stderr } = await shell.run("raftctl recover it --from it-1 --yes");

@@ -36,7 +36,7 @@ it("a local cluster that lost two of three volumes goes on with the third", asyn
   await eventually(async () => {
     expect(await raftctl.run("recover", "it")).toMatchObject({
       code: 0,
-      stderr: expect.stringContaining("with --from: it-1"),
+      stderr: expect.stringMatching(/^begin a new cluster with .* recover it --from it-1\b/m),
     });
   });
   const listed = await done(raftctl, "recover", "--cluster", "it", "--json");

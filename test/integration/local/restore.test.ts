@@ -19,6 +19,15 @@ const user = (name: string, authentication: string): string =>
 const PASSWORD = "type: Password";
 const UP = ["local", "up", "--detach", "--timeout=600"];
 
+/** A pod that is still starting would have to be named with `--down`. */
+async function untilAllRespond(raftctl: RaftctlProcess): Promise<void> {
+  await eventually(async () => {
+    const { stdout } = await raftctl.run("recover", "it");
+    expect(stdout).toContain("it-0");
+    expect(stdout).not.toContain("does not respond");
+  });
+}
+
 it("restores a local cluster in place, and brings no revoked access back", async () => {
   const raftctl = await RaftctlProcess.create(CLUSTER);
   const apply = async (...users: readonly string[]): Promise<void> => {
@@ -122,9 +131,7 @@ it("restores a cluster whose only volume is lost, although its operator dies", a
   await rm(join(folder, "volumes", "0"), { recursive: true });
   const crash = { RAFT_CRASH_AT: "operator-after-move-restored-volume" };
   const doomed = raftctl.up(crash, ["it"]);
-  await eventually(async () =>
-    expect((await raftctl.cluster())?.runBy).toEqual(expect.any(Number)),
-  );
+  await untilAllRespond(raftctl);
 
   const first = await raftctl.run("restore", "it", "--from", file, "--keep-revision", "--yes");
   expect(first.stderr).toContain("is not running");
@@ -266,6 +273,7 @@ it.each([
         "is listed as abandoned",
       ),
     );
+    await untilAllRespond(raftctl);
 
     await raftctl.succeed(
       command,

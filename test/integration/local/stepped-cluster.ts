@@ -224,7 +224,7 @@ export class SteppedCluster {
     });
   }
 
-  /** As `raftctl recover` does, once the survivor leads nobody any more. */
+  /** Does what `raftctl recover --down` does for all others, once the survivor leads nobody. */
   async requestRecovery(ordinal: number): Promise<void> {
     await eventually(async () => {
       if (await this.#isLeading(ordinal)) {
@@ -232,9 +232,10 @@ export class SteppedCluster {
       }
     });
     const { storeId } = await this.#nodeAt(ordinal);
-    const { clusterID: clusterId = "" } = await this.status();
+    const { clusterID: clusterId = "", members = [] } = await this.status();
     const podName = `${KEY.name}-${ordinal}`;
-    const request = { clusterId, podName, storeId, keepsRevision: false, down: [] };
+    const down = members.map((member) => member.podName).filter((name) => name !== podName);
+    const request = { clusterId, podName, storeId, keepsRevision: false, down };
     const annotations = { [RECOVER_FROM]: formatRecoverFrom(request) };
     await this.#store.change((state) => {
       const { resource } = state;

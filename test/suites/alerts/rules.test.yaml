@@ -263,6 +263,20 @@ tests:
         eval_time: 1m
         exp_samples:
           - { labels: '{raftcluster="demo", secret="demo-admin-token", severity="critical"}', value: 1 }
+  - name: the operator cannot reach a majority, and Prometheus sees a leader in only one cluster
+    interval: 1m
+    input_series:
+      - series: raft_operator_cluster_condition{raftcluster="dark", condition="Available", status="Unknown", reason="AdminUnreachable"}
+        values: 1+0x5
+      - series: raft_operator_cluster_condition{raftcluster="serving", condition="Available", status="Unknown", reason="AdminUnreachable"}
+        values: 1+0x5
+      - series: raft_has_leader{raftcluster="serving", pod="serving-0"}
+        values: 1+0x5
+    promql_expr_test:
+      - expr: count by (raftcluster) (ALERTS{alertname="RaftClusterUnavailable", alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{raftcluster="dark"}', value: 1 }
   - name: a client with an expiring certificate connects to one member for a moment
     interval: 1m
     input_series:

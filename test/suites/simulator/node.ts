@@ -52,6 +52,11 @@ export class SimProcess {
     return this.#life !== null && this.#life.parts !== null ? this.#life : null;
   }
 
+  /** How often a process has been started at this place. */
+  get lives(): number {
+    return this.#lives;
+  }
+
   get isPaused(): boolean {
     return this.#pausedUntilUs > this.#simulation.world.nowUs;
   }

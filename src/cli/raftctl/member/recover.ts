@@ -3,14 +3,15 @@ import { type RaftCluster, RECOVER_FROM } from "../../../operator/crd/api-types.
 import { LOST_REVISIONS } from "../../../model/raised-revision.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { formatRecoverFrom } from "../../../operator/crd/recovery-request.ts";
+import { podOrdinal } from "../../../operator/crd/names.ts";
 import { isAbandoned } from "../../../operator/facts/abandoned-clusters.ts";
-import { majorityOf } from "../../../operator/members/membership-view.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { NodeAnswer } from "../status/cluster-view.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
-import type { CommandContext } from "../shell/context.ts";
+import { type CommandContext, givenOptions, hintLine, kubectlLine } from "../shell/context.ts";
+import { KUBECTL_OPTIONS } from "../shell/options.ts";
 import type { ClusterHandle } from "../clusters/cluster-handle.ts";
 import { findHandle } from "../clusters/find-handle.ts";
 import { follow, type Verdict } from "../clusters/follow.ts";
@@ -22,22 +23,37 @@ import { clusterIdOf } from "./members-cluster.ts";
 import {
   KEPT_ON_REQUEST,
   keptWarning,
-  newerBackupWarning,
+  newerBackup,
+  type NewerBackup,
   revisionNotes,
   type RevisionOutlook,
 } from "./recovery-notes.ts";
 
 const ASK_DEADLINE_MS = 5000;
+const WITHDRAW_MAX_MS = 10_000;
 
 interface Survivor {
   readonly podName: string;
   readonly node: AssignedNodeStatus;
 }
 
+interface Run {
+  readonly context: CommandContext;
+  readonly cluster: ClusterHandle;
+  readonly before: RaftCluster;
+  /** The members that can begin a new cluster, with the most up-to-date log first. */
+  readonly survivors: readonly Survivor[];
+  /** The pods that `--down` names. */
+  readonly down: readonly string[];
+  /** The pods that do not respond to this command, and that `--down` does not name. */
+  readonly silent: readonly string[];
+}
+
 /**
  * Runs `raftctl recover`: shows the log position of each surviving member, and asks the operator to
  * start a new cluster with the data of the chosen one. This is never automatic, because only a
- * person can know that the lost members will not return.
+ * person can know that the lost members will not return. The operator alone decides whether the
+ * old cluster may be abandoned.
  */
 export async function recover(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, clock, signal } = context;
@@ -47,29 +63,47 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
   const endpoints = await cluster.admins();
   const answers = await askSupportedNodes(endpoints, { deadlineMs: ASK_DEADLINE_MS, signal });
   const before = await cluster.read();
+  const down = downPods(context, before);
   const survivors = survivorsIn(answers, before);
   const isJson = command.flags.has("json");
   for (const line of describeSurvivors(survivors, answers)) {
     terminal[isJson ? "note" : "out"](line);
   }
-  requireLoss(survivors, before);
-  const from = command.values.get("from");
-  await warnOfNewerBackup(context, cluster, {
+  checkLeaderless(survivors);
+  const run = {
+    context,
+    cluster,
     before,
-    survivor: survivors.find(({ podName }) => podName === from) ?? survivors[0],
-  });
+    survivors,
+    down,
+    silent: silentPods(answers, before, down),
+  };
+  const from = command.values.get("from");
   const { name } = before.metadata;
   const result = { cluster: name, survivors: survivors.map(survivorToJson), recovered: false };
-  if (from === undefined && survivors.length > 0) {
-    const names = survivors.map(({ podName }) => podName).join(", ");
-    terminal.note(`to begin a new cluster, choose the survivor to keep with --from: ${names}`);
+  const newest = newestOf(survivors);
+  if (from === undefined && newest !== undefined) {
+    const loss = await whyNotBest(run, newest);
+    terminal.note(
+      loss === null
+        ? `${provisoOf(run)}begin a new cluster with ${recoverLine(run, newest)}`
+        : `WARNING: ${loss}`,
+    );
     if (isJson) {
       terminal.out(JSON.stringify(result));
     }
     return EXIT_CODE.ok;
   }
   const chosen = chooseSurvivor(survivors, from);
-  terminal.note(whatIsLost(chosen, survivors));
+  const loss = await whyNotBest(run, chosen);
+  if (loss !== null && !command.flags.has("accept-data-loss")) {
+    throw new CliError(`nothing was changed: ${loss}`, EXIT_CODE.failure);
+  }
+  terminal.note(
+    loss === null
+      ? `${chosen.podName} has the newest data of all survivors; writes that reached only the lost members are lost`
+      : `WARNING: ${chosen.podName} lacks newer data, which is lost because --accept-data-loss is given`,
+  );
   const keepsRevision = command.flags.has("keep-revision");
   const outlook = keepsRevision ? KEPT_ON_REQUEST : outlookOf(chosen);
   for (const note of revisionNotes(outlook)) {
@@ -80,18 +114,7 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
     terminal.out(resultLine(context, "nothing was changed", result));
     return EXIT_CODE.failure;
   }
-  const { podName, node } = chosen;
-  await cluster.request(
-    RECOVER_FROM,
-    formatRecoverFrom({
-      clusterId: node.clusterId,
-      podName,
-      storeId: node.storeId,
-      keepsRevision,
-      down: [],
-    }),
-  );
-  const clusterID = await follow(context, { cluster, sinceMs, judge: (now) => judge(now, before) });
+  const clusterID = await askOperator(run, chosen, sinceMs);
   const revisionRaised =
     outlook.kind === "raised" && (await confirmRaise(context, endpoints, chosen));
   if (outlook.kind === "none") {
@@ -104,14 +127,87 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
   return EXIT_CODE.ok;
 }
 
-async function warnOfNewerBackup(
-  { terminal }: CommandContext,
-  cluster: ClusterHandle,
-  { before, survivor }: { readonly before: RaftCluster; readonly survivor: Survivor | undefined },
-): Promise<void> {
-  if (survivor === undefined) {
-    return;
+function downPods(
+  { command }: CommandContext,
+  { metadata: { name } }: RaftCluster,
+): readonly string[] {
+  const down = command.values.get("down")?.split(",") ?? [];
+  const wrong = down.find((pod) => podOrdinal(name, pod) === null);
+  if (wrong !== undefined) {
+    throw usage(
+      `--down must name pods of ${name}, such as ${name}-0,${name}-2, found ${JSON.stringify(wrong)}`,
+    );
   }
+  return down;
+}
+
+/** The volumes that an earlier recovery or restore has left belong to no member. */
+function silentPods(
+  answers: readonly NodeAnswer[],
+  { metadata, status }: RaftCluster,
+  down: readonly string[],
+): readonly string[] {
+  const isEarlier = (pod: string): boolean =>
+    status?.abandoned?.volumes.some(({ ordinal }) => ordinal === podOrdinal(metadata.name, pod)) ===
+    true;
+  return answers
+    .flatMap(({ endpoint, status: node }) => (node === null ? [endpoint.name] : []))
+    .filter((pod) => !down.includes(pod) && !isEarlier(pod));
+}
+
+/** Returns the words that must precede a suggested command if it names more pods as down. */
+function provisoOf({ silent }: Run): string {
+  return silent.length === 0
+    ? ""
+    : `${silent.join(", ")} cannot be reached, and may still accept writes: once you are certain that they are down, `;
+}
+
+/** Returns the complete command that recovers from a survivor, with the flags of this one. */
+function recoverLine(run: Run, { podName }: Survivor, acceptsLoss = false): string {
+  const { flags } = run.context.command;
+  const down = [...run.down, ...run.silent];
+  const words = [
+    `recover ${run.before.metadata.name} --from ${podName}`,
+    ...(down.length > 0 ? [`--down ${down.join(",")}`] : []),
+    ...(acceptsLoss ? ["--accept-data-loss"] : []),
+    ...(["keep-revision", "yes"] as const).flatMap((flag) =>
+      flags.has(flag) ? [`--${flag}`] : [],
+    ),
+  ];
+  return commandLine(run, words.join(" "));
+}
+
+function commandLine({ context }: Run, words: string): string {
+  return `${hintLine(context, words)}${givenOptions(context.command, KUBECTL_OPTIONS)}`;
+}
+
+/** The log of a member that has diverged does not continue the others, however long it is. */
+function newestOf(survivors: readonly Survivor[]): Survivor | undefined {
+  return survivors.find(({ node }) => node.divergence === undefined) ?? survivors[0];
+}
+
+/** Says which newer data a recovery from this survivor would lose and what keeps it, or null. */
+async function whyNotBest(run: Run, chosen: Survivor): Promise<string | null> {
+  const newest = newestOf(run.survivors) ?? chosen;
+  const best = compareLogs(newest.node, chosen.node) > 0 ? newest : chosen;
+  const backup = await backupNewerThan(run, best);
+  if (backup === null && best === chosen) {
+    return null;
+  }
+  const [comparison, better] =
+    backup === null
+      ? [`${best.podName} has newer entries than ${chosen.podName}`, recoverLine(run, best)]
+      : [
+          backup.comparison,
+          commandLine(run, `restore ${run.before.metadata.name}${backup.options}`),
+        ];
+  return `${comparison}\n${provisoOf(run)}keep the newer data with ${better}\nor accept its loss with ${recoverLine(run, chosen, true)}`;
+}
+
+async function backupNewerThan(
+  { context: { terminal }, cluster, before }: Run,
+  { podName, node }: Survivor,
+): Promise<NewerBackup | null> {
   const backups = await cluster.backups().catch((error: unknown) => {
     if (!(error instanceof HostError)) {
       throw error;
@@ -120,15 +216,94 @@ async function warnOfNewerBackup(
     terminal.note(`the RaftBackups were not compared with the survivor: ${error.message}`);
     return [];
   });
-  const { podName, node } = survivor;
   const position =
     node.revision === 0
       ? { revision: node.appliedIndex, unit: "log index" }
       : { revision: node.revision };
-  const warning = newerBackupWarning(before, backups, { podName, ...position });
-  if (warning !== null) {
-    terminal.note(warning);
+  return newerBackup(before, backups, { clusterId: node.clusterId, podName, ...position });
+}
+
+/**
+ * Requests the recovery, and returns the new cluster's id once it is available. A request that the
+ * operator has not begun when the command ends is withdrawn, so that it has no effect later.
+ */
+async function askOperator(run: Run, chosen: Survivor, sinceMs: number): Promise<string> {
+  const { context, cluster, down } = run;
+  const { clusterId, storeId } = chosen.node;
+  const keepsRevision = context.command.flags.has("keep-revision");
+  const text = formatRecoverFrom({
+    clusterId,
+    podName: chosen.podName,
+    storeId,
+    keepsRevision,
+    down,
+  });
+  const withdraw = async (): Promise<boolean> => {
+    let isWithdrawn = false;
+    await cluster.request(
+      RECOVER_FROM,
+      ({ metadata, status }) => {
+        const present = metadata.annotations?.[RECOVER_FROM] ?? null;
+        isWithdrawn = present === text && status?.recovery?.storeID !== storeId;
+        return isWithdrawn ? null : present;
+      },
+      AbortSignal.timeout(WITHDRAW_MAX_MS),
+    );
+    return isWithdrawn;
+  };
+  const late = async (): Promise<CliError> =>
+    new CliError(
+      (await withdraw())
+        ? `nothing was changed: the operator has not begun the recovery; check that it runs and reaches ${chosen.podName}, and that no pod that is named as down is ready`
+        : "the cluster is not available yet, and the operator continues: see status",
+      EXIT_CODE.unavailable,
+    );
+  /** The recovery is done when the new cluster is available. */
+  const judge = ({ status, metadata }: RaftCluster): Verdict<string> => {
+    const isNew = status?.clusterID !== undefined && status.clusterID !== clusterId;
+    const condition = status?.conditions?.find(({ type }) => type === "Available");
+    const isPending =
+      metadata.annotations?.[RECOVER_FROM] !== undefined || status?.recovery?.storeID === storeId;
+    if (isNew && !isPending && condition?.status === "True") {
+      return { kind: "done", result: status.clusterID };
+    }
+    if (!isNew && !isPending) {
+      throw refusalOf(run, chosen);
+    }
+    const proviso =
+      down.length > 0 ? ", which does not begin while a pod that is named as down is ready" : "";
+    const progress = isNew ? (condition?.message ?? "") : `waiting for the operator${proviso}`;
+    return { kind: "waiting", progress, late };
+  };
+  try {
+    await cluster.request(RECOVER_FROM, text);
+    return await follow(context, { cluster, sinceMs, judge });
+  } catch (error) {
+    if (context.signal.aborted && (await withdraw())) {
+      throw new CliError(
+        "stopped: the recovery is cancelled, and changes nothing",
+        EXIT_CODE.interrupted,
+        { cause: error },
+      );
+    }
+    throw error;
   }
+}
+
+function refusalOf(run: Run, chosen: Survivor): CliError {
+  const { context, cluster, before, silent } = run;
+  if (silent.length > 0) {
+    const line = recoverLine(run, chosen, context.command.flags.has("accept-data-loss"));
+    return new CliError(`nothing was changed: ${provisoOf(run)}run ${line}`, EXIT_CODE.unavailable);
+  }
+  const { name, namespace } = before.metadata;
+  const place = cluster.isLocal
+    ? "the output of local up"
+    : kubectlLine(context, { words: `describe raft ${name}`, namespace });
+  return new CliError(
+    `nothing was changed: the operator refused the request, and ${place} shows why; an operator of 0.7.0 must be upgraded first`,
+    EXIT_CODE.failure,
+  );
 }
 
 function outlookOf({ node }: Survivor): RevisionOutlook {
@@ -239,8 +414,9 @@ function describeSurvivors(
       if (status?.state === "Assigned") {
         return `${endpoint.name} cannot be the survivor: it has the data of cluster ${status.clusterId}`;
       }
-      const why = status === null ? problem : "it has no data of this cluster";
-      return `${endpoint.name} is not there: ${why}`;
+      return status === null
+        ? `${endpoint.name} does not respond: ${problem}`
+        : `${endpoint.name} cannot be the survivor: it has no data of this cluster`;
     });
   return [
     ...table([["POD", "REVISION", "LAST INDEX", "LAST TERM", "BEHIND"], ...rows]),
@@ -248,40 +424,12 @@ function describeSurvivors(
   ];
 }
 
-/**
- * Checks that the cluster has really lost its quorum. @throws CliError if it has a leader, or
- * enough voters to elect one.
- */
-function requireLoss(survivors: readonly Survivor[], { status }: RaftCluster): void {
-  if (status?.clusterID === undefined && survivors.some(({ node }) => isAbandoned(node))) {
-    // A restore had abandoned these members when the resource was deleted, so they never resume.
-    return;
-  }
-  const leader = survivors.find(({ node }) => node.leading);
+/** @throws CliError if a member leads. The members of an abandoned cluster never serve again. */
+function checkLeaderless(survivors: readonly Survivor[]): void {
+  const leader = survivors.find(({ node }) => node.leading && !isAbandoned(node));
   if (leader !== undefined) {
     throw new CliError(
       `the cluster has a leader, ${leader.podName}: there is nothing to recover`,
-      EXIT_CODE.failure,
-    );
-  }
-  const earlier = status?.recovery;
-  if (earlier !== undefined && survivors.every(({ node }) => node.storeId !== earlier.storeID)) {
-    // Skip the check of whether the surviving voters still form a quorum, and allow a new recovery.
-    // An earlier recovery from quorum loss is unfinished, and the member whose data it was going to
-    // use is now lost too. That recovery may already have taken the member out of the old cluster,
-    // so the remaining members never resume by themselves, even if they have a quorum.
-    return;
-  }
-  const members = survivors.flatMap(({ node }) => node.members);
-  const voters = new Set(
-    members.filter(({ role }) => role === "Voter").map(({ nodeId }) => nodeId),
-  );
-  const present = survivors.filter(
-    ({ node }) => voters.has(node.nodeId) && node.divergence === undefined,
-  );
-  if (survivors.length > 0 && present.length >= majorityOf(voters.size)) {
-    throw new CliError(
-      `${present.length} of ${voters.size} voters answer, which is a quorum: find out why they elect no leader`,
       EXIT_CODE.failure,
     );
   }
@@ -304,38 +452,4 @@ function chooseSurvivor(survivors: readonly Survivor[], from: string | undefined
     throw usage(`${from} is not a survivor: choose from ${names}`);
   }
   return chosen;
-}
-
-function whatIsLost(chosen: Survivor, survivors: readonly Survivor[]): string {
-  const best = survivors[0] ?? chosen;
-  const isBest = compareLogs(best.node, chosen.node) === 0;
-  return isBest
-    ? `${chosen.podName} has the newest data of all survivors; writes that reached only the lost members are lost`
-    : `${best.podName} has newer entries than ${chosen.podName}, which would be lost: --from ${best.podName} keeps them`;
-}
-
-/** The recovery is done when the new cluster is available. Its result is that cluster's id. */
-function judge({ status, metadata }: RaftCluster, before: RaftCluster): Verdict<string> {
-  const isNew = status?.clusterID !== before.status?.clusterID;
-  const condition = status?.conditions?.find(({ type }) => type === "Available");
-  const isPending =
-    status?.recovery !== undefined || metadata.annotations?.[RECOVER_FROM] !== undefined;
-  if (isNew && !isPending && condition?.status === "True") {
-    return { kind: "done", result: status?.clusterID ?? "" };
-  }
-  if (!isNew && !isPending) {
-    throw new CliError(
-      "the operator refused the request: the events of the RaftCluster say why",
-      EXIT_CODE.failure,
-    );
-  }
-  return {
-    kind: "waiting",
-    progress: isNew ? (condition?.message ?? "") : "waiting for the operator",
-    late: () =>
-      new CliError(
-        "the cluster is not available yet, and the operator continues: see status",
-        EXIT_CODE.unavailable,
-      ),
-  };
 }

@@ -36,31 +36,48 @@ export function revisionNotes(outlook: RevisionOutlook): readonly string[] {
   }
 }
 
-/** Returns a warning if a backup of this cluster reaches further than the survivor, or null. */
-export function newerBackupWarning(
+export interface NewerBackup {
+  /** Says how far the backup and the survivor reach. */
+  readonly comparison: string;
+  /** The options with which `restore` chooses this backup. Each one has a space before it. */
+  readonly options: string;
+}
+
+/** Returns the newest backup of this cluster if it reaches further than the survivor, or null. */
+export function newerBackup(
   { status }: RaftCluster,
   backups: readonly RaftBackup[],
-  survivor: { readonly podName: string; readonly revision: number; readonly unit?: string },
-): string | null {
+  survivor: {
+    readonly clusterId: string;
+    readonly podName: string;
+    readonly revision: number;
+    readonly unit?: string;
+  },
+): NewerBackup | null {
   // The revisions in the backups of an earlier cluster of this name say nothing about this one.
-  const isOwn = (folder = ""): boolean => folder.endsWith(`/${status?.clusterID}/`);
+  const isOwn = (folder = ""): boolean => folder.endsWith(`/${survivor.clusterId}/`);
   const periods = isOwn(status?.archive?.folder)
     ? [...(status?.archive?.periods ?? []), ...(status?.archive?.byRevisionOnly ?? [])]
     : [];
   const [newest] = [
     ...periods.map(({ untilRevision }) => ({
-      name: "The continuous backup",
+      name: "the continuous backup",
+      options: "",
       revision: untilRevision,
     })),
     ...backups
       .filter((backup) => isOwn(folderOfBackup(backup)?.path))
       .map(({ metadata, status: saved }) => ({
-        name: `The backup ${metadata.name}`,
+        name: `the backup ${metadata.name}`,
+        options: ` --from ${metadata.name}`,
         revision: saved?.revision ?? 0,
       })),
   ].toSorted((one, other) => other.revision - one.revision);
   const { unit = "revision" } = survivor;
   return newest !== undefined && newest.revision > survivor.revision
-    ? `WARNING: ${newest.name} reaches ${unit} ${newest.revision}, but ${survivor.podName} has only applied ${unit} ${survivor.revision}. A recovery may lose writes that this backup has, so consider restoring it instead.`
+    ? {
+        comparison: `${newest.name} reaches ${unit} ${newest.revision}, but ${survivor.podName} has only applied ${unit} ${survivor.revision}`,
+        options: newest.options,
+      }
     : null;
 }

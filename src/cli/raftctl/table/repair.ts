@@ -28,19 +28,22 @@ export const REPAIR_COMMANDS: readonly CommandRow[] = forTask("Check and repair"
   {
     name: "recover",
     ...OPTIONAL_CLUSTER,
-    usage: "[NAME] [--from POD]",
-    options: ["from", "keep-revision", "yes", ...REQUEST],
+    usage: "[NAME] [--from POD] [--down PODS]",
+    options: ["from", "down", "accept-data-loss", "keep-revision", "yes", ...REQUEST],
     explains: {
       from: "the surviving pod whose data the cluster keeps",
+      "accept-data-loss": "recover even if another survivor or a backup has newer data",
       timeout: "how long to wait until the cluster is available again",
     },
     timeoutSeconds: 600,
     summary: "rebuild a cluster that has lost its quorum for good",
     details:
-      "A new cluster begins with the data of one surviving member, so writes that this member lacks are lost. The revision is raised, so that clients read everything again. Without --from, the command only lists the survivors.",
+      "A new cluster begins with the data of one surviving member, so writes that this member lacks are lost. The revision is raised, so that clients read everything again. Members that do not respond may still accept writes, so the command refuses, with exit code 69, until --down names them. Without --from, it only lists the survivors.",
     examples: {
       "See which survivor has the newest data": "raftctl recover demo",
       "Begin again with the data of demo-1": "raftctl recover demo --from demo-1",
+      "Do that although the other two members do not respond":
+        "raftctl recover demo --from demo-1 --down demo-0,demo-2",
     },
     run: async (context) => (await import("../member/recover.ts")).recover(context),
   },

@@ -7,6 +7,7 @@ import {
   patchSpec,
   put,
   raftCluster,
+  untilCluster,
   waitReady,
 } from "../clients.ts";
 import { conditionOf, isReady, waitFor } from "../kubernetes.ts";
@@ -64,13 +65,15 @@ async function followRecovery(context: ScenarioContext, folder: string): Promise
         await testCluster.cut(machine);
         await run(blockWith("out-of-service").replace("NODE", machines[machine] ?? ""));
       }
-      await waitFor("the quorum to be lost", PATIENCE_MS, async () => {
-        const seen = await kubernetes.raftCluster(cluster);
-        return seen !== null && conditionOf(seen, "Available")?.reason === "QuorumLost"
-          ? true
-          : null;
-      });
-      await run(blockWith("--from demo-1").replace("--from demo-1", `--from ${survivor} --yes`));
+      await untilCluster(
+        context,
+        cluster,
+        "the leader to be gone",
+        (seen) =>
+          seen.status?.leader === undefined && conditionOf(seen, "Available")?.status !== "True",
+      );
+      const options = `--from ${survivor} --down ${lost.join(",")} --yes`;
+      await run(blockWith("--from demo-1").replace("--from demo-1", options));
     });
   } finally {
     for (const machine of CUT) {

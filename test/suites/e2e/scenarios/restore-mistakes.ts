@@ -63,10 +63,13 @@ async function makeMistakes(bench: MirrorBench): Promise<void> {
   });
   await step("a recovery brings its data back", async () => {
     await bench.run("kubectl wait --for=jsonpath={.status.phase}=Running pod/demo-3 --timeout=3m");
-    await waitFor("demo-3 to respond", WAIT_MAX_MS, async () =>
-      /^demo-3 +\d/m.test(await bench.run("kubectl raft recover demo")) ? true : null,
-    );
-    await bench.run("kubectl raft recover demo --from demo-3 --yes");
+    // The operator refuses until all pods have started, and any of them may have the newest log.
+    await waitFor("a recovery from the newest survivor", WAIT_MAX_MS, async () => {
+      const printed = await bench.run("kubectl raft recover demo 2>&1");
+      const [, command] = /^begin a new cluster with (.*)$/m.exec(printed) ?? [];
+      check(command !== undefined, printed);
+      return await bench.run(`${command} --yes`);
+    });
     await expectValue("latest");
   });
 }

@@ -1,7 +1,7 @@
 import { CLIENT_PORT, clientServiceName, podName } from "../../../../src/operator/crd/names.ts";
-import { type ClusterRef, etcdctl, waitReady } from "../clients.ts";
+import { type ClusterRef, etcdctl, untilCluster, waitReady } from "../clients.ts";
 import { zonalCluster, checkSpread } from "../placement.ts";
-import { waitFor } from "../kubernetes.ts";
+import { conditionOf, waitFor } from "../kubernetes.ts";
 import { connectToPod, loginOf } from "../logins.ts";
 import { moveOperatorOff } from "../machines.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
@@ -68,9 +68,21 @@ export const RETURNING_MEMBERS: Scenario = {
         for (const machine of CUT) {
           await testCluster.cut(machine);
         }
+        await untilCluster(
+          context,
+          cluster,
+          "the status to say that it does not know whether the members serve",
+          (seen) =>
+            seen.status?.leader === undefined &&
+            conditionOf(seen, "Available")?.status === "Unknown",
+        );
         await inManualFolder(context, async (folder) => {
-          const script = `until raftctl recover ${name} --from ${survivor} --yes --kubernetes --timeout=300; do sleep 2; done`;
-          await runManual(context, { script, folder, namespace });
+          const run = (script: string): Promise<string> =>
+            runManual(context, { script, folder, namespace });
+          const refusal = await run(`! kubectl raft recover ${name} --from ${survivor} --yes 2>&1`);
+          const [, command] = /they are down, run (.* --down .*)$/m.exec(refusal) ?? [];
+          check(command !== undefined, `without --down, the command printed ${refusal}`);
+          await run(command);
         });
       });
     } finally {

@@ -21,13 +21,19 @@ export interface QuorumLossDependencies {
  * Once in a run, a majority is lost: disks die, and machines are away for so long that a person
  * takes them for lost. The person then does what `kubectl raft recover` does, and in the end
  * releases the volumes that the old cluster has left.
+ *
+ * Some requests name no pod as down, which tests the invariant `silence-is-no-loss`: no recovery
+ * begins while a voter has its volume, has not run since the request, and was not named.
  */
 export class QuorumLoss {
   readonly #simulation: Simulation;
   readonly #api: ApiServer;
   readonly #pods: Pods;
   readonly #random: Random;
+  readonly #haste: Random;
   readonly #tickUs: number;
+  /** The voters that were not running at the last request, and that it did not name. */
+  #unnamed: readonly { home: SimProcess; lives: number; storeId: string }[] = [];
   /** `held`: nothing happens. `settling`: no more losses, and the old volumes are released. */
   #phase: "faults" | "held" | "settling" = "faults";
 
@@ -36,6 +42,7 @@ export class QuorumLoss {
     this.#api = dependencies.api;
     this.#pods = dependencies.pods;
     this.#random = dependencies.simulation.world.random("quorum-loss");
+    this.#haste = dependencies.simulation.world.random("quorum-loss-haste");
     this.#tickUs = dependencies.simulation.options.tickMs * 1000;
   }
 
@@ -82,6 +89,7 @@ export class QuorumLoss {
     }
     this.#simulation.hasLostQuorum = true;
     coverage.add("lostQuorums");
+    this.#api.watch(() => this.#checkUnnamed());
     for (const home of this.#random.take(homes, Math.ceil(voters.length / 2))) {
       this.#lose(home);
     }
@@ -128,15 +136,33 @@ export class QuorumLoss {
       return;
     }
     const { process, volume } = this.#random.pick(survivors);
+    const away = this.#simulation.processes.filter(({ life }) => life === null);
+    const isHasty = this.#haste.chance(25);
+    this.#unnamed = voters
+      .flatMap((voter) => this.#simulation.processOf(voter) ?? [])
+      .filter((home) => isHasty && away.includes(home))
+      .map((home) => ({ home, lives: home.lives, storeId: home.volume.storeId }));
     const survivor = formatRecoverFrom({
       clusterId: cluster.status?.clusterID ?? "",
       podName: `${KEY.name}-${process.place}`,
       storeId: volume.storeId,
       keepsRevision: false,
-      down: [],
+      down: isHasty ? [] : away.map(({ place }) => `${KEY.name}-${place}`),
     });
     this.#tell(`asks to recover from ${survivor}`);
     this.#api.annotate({ [RECOVER_FROM]: survivor });
+  }
+
+  #checkUnnamed(): void {
+    const silent = this.#unnamed.find(
+      ({ home, lives, storeId }) => home.lives === lives && home.volume.storeId === storeId,
+    );
+    if (silent !== undefined && this.#api.state.cluster?.status?.recovery !== undefined) {
+      this.#simulation.world.violate(
+        "silence-is-no-loss",
+        `a recovery begins although place ${silent.home.place} has its volume, has not responded, and was not named`,
+      );
+    }
   }
 
   /** As the manual says: "by deleting its claim and its pod". */

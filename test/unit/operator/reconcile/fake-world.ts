@@ -125,7 +125,7 @@ export class FakeWorld implements Host, AdminApi {
   readonly silent: Set<number> = new Set();
   /** Ordinals whose machines are cut off, while their pods still count as ready. */
   readonly cutOff: Set<number> = new Set();
-  /** Ordinals whose nodes work, while their pods do not count as ready. */
+  /** Ordinals whose pods do not count as ready, whatever their nodes do. */
   readonly unready: Set<number> = new Set();
   /** The reasons that nodes give for not being ready, by node id. */
   readonly notReadyReasons: Map<number, string> = new Map();
@@ -922,8 +922,8 @@ export class FakeWorld implements Host, AdminApi {
       terminating: pod.terminating,
       createdAt: this.podsMadeMs === null ? null : new Date(this.podsMadeMs).toISOString(),
       ready:
-        this.cutOff.has(ordinal) ||
-        (running && !this.unready.has(ordinal) && volume !== undefined && this.#isReady(volume)),
+        !this.unready.has(ordinal) &&
+        (this.cutOff.has(ordinal) || (running && volume !== undefined && this.#isReady(volume))),
       restarts: this.restarts.get(pod.uid)?.count ?? 0,
       runsSince: this.restarts.get(pod.uid)?.runsSince ?? null,
       problem: running ? null : (this.problems.get(ordinal) ?? "ContainerCreating"),

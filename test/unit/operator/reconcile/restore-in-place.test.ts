@@ -268,8 +268,44 @@ describe("a restore in place", () => {
     expect([...scene.world.abandoned]).toEqual([]);
 
     await scene.confirm({ down: ["demo-1", "demo-2"] });
+    expect(scene.restore?.message).toContain("the readiness probe still passes");
+    expect([...scene.world.abandoned]).toEqual([]);
+
+    scene.world.unready.add(1).add(2);
+    await scene.run();
 
     scene.expectRestored([3, 4, 5]);
+  });
+
+  it("asks about the silent members of a local cluster too", async () => {
+    const scene = await Scene.start();
+    const observe = scene.world.observe.bind(scene.world);
+    scene.world.observe = async () => {
+      const seen = await observe();
+      return seen && { ...seen, setsVolumesAside: true };
+    };
+    scene.world.silent.add(1).add(2);
+    await scene.ask();
+
+    await scene.confirm();
+
+    expect(scene.restore).toMatchObject({ phase: "Prepared", unreachable: ["demo-1", "demo-2"] });
+  });
+
+  it("refuses a request for a recovery, which would otherwise wait for its end", async () => {
+    const scene = await Scene.start();
+    await scene.ask();
+    const cluster = scene.world.current();
+    const annotations = {
+      ...cluster.metadata.annotations,
+      [RECOVER_FROM]: `${scene.oldId}/demo-1/a`,
+    };
+    scene.world.cluster = { ...cluster, metadata: { ...cluster.metadata, annotations } };
+
+    await scene.run();
+
+    const refusal = scene.world.events.find(({ reason }) => reason === "RecoveryRefused");
+    expect(refusal?.message).toContain("a restore is in progress");
   });
 
   it("is not held up by a request to recover from an old member that stays silent", async () => {
@@ -618,6 +654,7 @@ describe("the users and fences in a restore in place", () => {
     access.members = [9, 4, 5];
     await scene.ask();
     scene.world.cutOff.add(0);
+    scene.world.unready.add(0);
 
     await scene.confirm({ down: ["demo-0"] });
 

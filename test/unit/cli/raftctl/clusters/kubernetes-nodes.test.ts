@@ -7,6 +7,8 @@ import { run } from "../../../../../src/cli/raftctl/main.ts";
 import { ADMIN } from "../../../../../src/gen/methods.ts";
 import { raft } from "../../../../../src/gen/proto.js";
 import { FORMAT_VERSIONS } from "../../../../../src/model/format-versions.ts";
+import { RECOVER_FROM } from "../../../../../src/operator/crd/api-types.ts";
+import { textAt } from "../../../../../src/utils/json.ts";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { FakeApiServer } from "../../../../support/fake-api-server.ts";
 import { forbidPorts, forwardPorts } from "../../../../support/fake-port-forward.ts";
@@ -190,59 +192,91 @@ it("options for another place exclude those of Kubernetes", async () => {
   ]);
 });
 
-it("kubectl raft recover compares the survivors, asks the operator, and waits", async () => {
+/** Plays an operator that recovers if `isRight` accepts the request, and else refuses it. */
+function operate(server: FakeApiServer, isRight: (request: string) => boolean): readonly string[] {
+  const requests: string[] = [];
+  server.objects.onEvent(({ object }) => {
+    const request = textAt(object, "metadata", "annotations", RECOVER_FROM);
+    if (request === null || requests.includes(request)) {
+      return;
+    }
+    requests.push(request);
+    queueMicrotask(() => {
+      if (isRight(request)) {
+        const conditions = [{ type: "Available", status: "True", reason: "r", message: "m" }];
+        setStatus(server, { clusterID: "new", conditions });
+      }
+      server.change("raftclusters", "demo", {
+        metadata: { annotations: { [RECOVER_FROM]: null } },
+      });
+    });
+  });
+  return requests;
+}
+
+it("kubectl raft recover refuses to lose a newer survivor's entries, unless it is told to", async () => {
   const server = await startServer({
     "demo-0:2382": await survivor(0, { index: 20, term: 3 }),
     "demo-1:2382": await survivor(1, { index: 17, term: 4 }),
   });
-  const operator = vi.fn(() => {
-    server.change("raftclusters", "demo", {
-      metadata: { annotations: { "raft.crabmq.io/recover-from": null } },
-    });
-    const conditions = [{ type: "Available", status: "True", reason: "r", message: "m" }];
-    setStatus(server, { clusterID: "new", conditions });
-  });
-  server.objects.onEvent(({ object }) => {
-    const annotations = Object(Reflect.get(Object(Reflect.get(object, "metadata")), "annotations"));
-    if (Reflect.get(annotations, "raft.crabmq.io/recover-from") === "old/demo-0/store-0") {
-      queueMicrotask(operator);
-    }
-  });
+  const requests = operate(server, () => true);
+  const older = ["recover", "--from", "demo-0", "--down", "demo-2"];
 
-  expect((await kubectlRaft("recover", "demo")).notes.at(-1)).toBe(
-    "to begin a new cluster, choose the survivor to keep with --from: demo-1, demo-0",
+  expect((await kubectlRaft("recover", "demo")).notes.at(-1)).toMatch(
+    /^demo-2 cannot be reached.* with kubectl raft recover demo --from demo-1 --down demo-2$/,
   );
-  const unconfirmed = await kubectlRaft("recover", "demo", "--from", "demo-0");
-  expect(unconfirmed.notes.at(-1)).toContain("--yes");
-  expect(operator).not.toHaveBeenCalled();
-  const ran = await kubectlRaft("recover", "--from", "demo-0", "--yes");
+  expect(await kubectlRaft(...older, "--yes")).toMatchObject({
+    code: 1,
+    notes: [
+      "kubectl raft: nothing was changed: demo-1 has newer entries than demo-0",
+      "kubectl raft: keep the newer data with kubectl raft recover demo --from demo-1 --down demo-2 --yes",
+      "kubectl raft: or accept its loss with kubectl raft recover demo --from demo-0 --down demo-2 --accept-data-loss --yes",
+    ],
+  });
+  expect((await kubectlRaft(...older, "--accept-data-loss")).notes.at(-1)).toContain("--yes");
+  expect(requests).toEqual([]);
+  const ran = await kubectlRaft(...older, "--accept-data-loss", "--yes");
 
   expect(ran.out.slice(0, 3)).toEqual([
     "POD      REVISION   LAST INDEX   LAST TERM   BEHIND",
     "demo-1   15         17           4           0",
     "demo-0   18         20           3           older term",
   ]);
-  expect(ran.out[3]).toContain("demo-2 is not there");
-  expect(ran.notes).toContainEqual(
-    expect.stringContaining("demo-1 has newer entries than demo-0, which would be lost"),
-  );
+  expect(ran.out[3]).toContain("demo-2 does not respond");
   expect([ran.code, ran.out.at(-1)]).toEqual([0, "demo is available again, as cluster new"]);
-  expect(operator).toHaveBeenCalledOnce();
+  expect(requests).toEqual(["old/demo-0/store-0/down=demo-2"]);
+});
+
+it("kubectl raft recover names no pod as down for --yes, and prints the complete command", async () => {
+  const server = await startServer({ "demo-0:2382": await survivor(0, { index: 20, term: 3 }) });
+  const requests = operate(server, () => false);
+
+  const ran = await kubectlRaft("recover", "--from=demo-0", "--yes", "--namespace=default");
+
+  expect([ran.code, requests]).toEqual([69, ["old/demo-0/store-0"]]);
+  expect(ran.notes.at(-1)).toMatch(
+    / run kubectl raft recover demo --from demo-0 --down demo-1,demo-2 --yes --namespace default$/,
+  );
+  expect(await kubectlRaft("recover", "--from=demo-0", "--down=demo-1,other-2")).toMatchObject({
+    code: 64,
+    notes: [expect.stringContaining('found "other-2"')],
+  });
+});
+
+it("kubectl raft recover withdraws a request that the operator has not begun in time", async () => {
+  const server = await startServer({ "demo-0:2382": await survivor(0, { index: 20, term: 3 }) });
+
+  const ran = await kubectlRaft("recover", "--from=demo-0", "--yes", "--timeout=1");
+
+  expect([ran.code, ran.notes.at(-1)]).toEqual([69, expect.stringContaining("has not begun")]);
+  expect(JSON.stringify(server.get("raftclusters", "demo"))).not.toContain(RECOVER_FROM);
 });
 
 it("kubectl raft recover warns if the new cluster has not raised the revision", async () => {
   const server = await startServer({
     "demo-0:2382": await survivor(0, { index: 20, term: 3 }),
   });
-  const stop = setInterval(() => {
-    if (JSON.stringify(server.get("raftclusters", "demo")).includes("demo-0/store-0")) {
-      const annotations = { "raft.crabmq.io/recover-from": null };
-      const conditions = [{ type: "Available", status: "True", reason: "r", message: "m" }];
-      setStatus(server, { clusterID: "new", conditions });
-      server.change("raftclusters", "demo", { metadata: { annotations } });
-    }
-  }, 10);
-  onTestFinished(() => clearInterval(stop));
+  operate(server, () => true);
 
   const { out, notes } = await kubectlRaft("recover", "--from=demo-0", "--yes", "--json");
 
@@ -250,7 +284,7 @@ it("kubectl raft recover warns if the new cluster has not raised the revision", 
   expect(JSON.parse(out[0] ?? "")).toMatchObject({ recovered: true, revisionRaised: false });
 });
 
-it("kubectl raft recover warns of a backup of this cluster that is newer than the survivor", async () => {
+it("kubectl raft recover refuses if a backup of this cluster is newer than the survivor", async () => {
   const server = await startServer({ "demo-0:2382": await survivor(0, { index: 20, term: 3 }) });
   const warnings = async (): Promise<readonly string[]> =>
     (await kubectlRaft("recover", "demo")).notes.filter((note) => note.startsWith("WARNING"));
@@ -267,7 +301,14 @@ it("kubectl raft recover warns of a backup of this cluster that is newer than th
   expect(await warnings()).toEqual([]);
 
   save("newer", "old", 19);
-  expect(await warnings()).toEqual([expect.stringContaining("backup newer reaches revision 19")]);
+  expect(await kubectlRaft("recover", "--from=demo-0", "--yes")).toMatchObject({
+    code: 1,
+    notes: [
+      expect.stringContaining("backup newer reaches revision 19"),
+      expect.stringMatching(/with kubectl raft restore demo --from newer$/),
+      expect.stringContaining("--accept-data-loss"),
+    ],
+  });
 
   const time = "2026-01-01T00:00:00Z";
   const periods = [{ from: time, until: time, fromRevision: 1, untilRevision: 25 }];
@@ -287,5 +328,5 @@ it("kubectl raft recover does not offer a member whose database is damaged", asy
   const { out, notes } = await kubectlRaft("recover", "demo");
 
   expect(out).toContain("demo-0 cannot be the survivor: its database is damaged");
-  expect(notes.at(-1)).toMatch(/--from: demo-1$/);
+  expect(notes.at(-1)).toContain("--from demo-1");
 });
