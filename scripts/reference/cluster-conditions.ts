@@ -35,8 +35,8 @@ const MemberRestarting: ReasonText = [
   "Wait for `Ready` before you stop another member.",
 ];
 const AdminUnreachable: ReasonText = [
-  "The pods have started, but too few of them respond to the operator. They may still be serving clients.",
-  "Look for a NetworkPolicy or a network failure between the operator and port 2382 of the members.",
+  "Too few members respond to the operator, but the others may still be serving clients. Their pods have started, are being deleted, or are on Kubernetes nodes that are not ready.",
+  "Check the Kubernetes nodes that the message names, and look for a NetworkPolicy or a network failure between the operator and port 2382 of the members.",
 ];
 
 const UNAVAILABLE: ReasonTexts<ClusterReasons["Available"]["False"]> = {
@@ -231,8 +231,12 @@ export const CLUSTER_CONDITIONS: {
           "[Remove the obstacle](../operating/damage.md#a-damaged-member-is-not-replaced) that the message names.",
         ],
         PodStuckTerminating,
+        AdminUnreachable: [
+          "The operator cannot reach a majority of the voters, which may still be serving clients. Either their Kubernetes nodes are not ready, or this has lasted for ten minutes.",
+          "Repair the network or the Kubernetes nodes, and delete no volume. If the members are down for good, [recover from a surviving member](../operating/something-is-lost.md#recover-from-a-lost-quorum).",
+        ],
         QuorumLost: [
-          "The cluster has no quorum, and is unlikely to regain it by itself. Either too many voters cannot be scheduled, cannot start or are on Kubernetes nodes that are not ready, or the outage has lasted for ten minutes.",
+          "The cluster has no quorum, and is unlikely to regain it by itself. Either too many voters cannot be scheduled or cannot start, or the outage has lasted for ten minutes.",
           "Remove the obstacles that the message names, and delete no volume. If the volumes are destroyed, [recover from a surviving member](../operating/something-is-lost.md#recover-from-a-lost-quorum).",
         ],
         AppSecretMissing: [

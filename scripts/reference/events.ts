@@ -145,7 +145,7 @@ export const EVENTS: {
       ],
       Recovered: "nothing",
       RecoveryRefused: [
-        "The operator has refused a recovery, for example because the quorum is not lost.",
+        "The operator has refused a recovery, for example because the quorum is not lost, or because a member neither responds nor was named with `--down`.",
         "Read the message, and request the recovery again if it is still needed.",
       ],
       RecoveryGivenUp: [

@@ -133,6 +133,7 @@ export interface ClusterReasons {
     True:
       | Exclude<DegradedReason, "AuthNotEnforced" | "MembersUnhealthy">
       | LastingBlockReason
+      | "AdminUnreachable"
       | "AppSecretMissing"
       | "LoginImpossible"
       | "PodRefused"

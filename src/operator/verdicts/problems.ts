@@ -104,7 +104,7 @@ export function stalledVerdict({
   }
   const outage = lastingOutageSentence(facts, available);
   if (outage !== null) {
-    return yes("QuorumLost", outage);
+    return yes(available.status === "Unknown" ? "AdminUnreachable" : "QuorumLost", outage);
   }
   const growth = volumeGrowth(facts.observation);
   if (growth?.needsPerson === true) {

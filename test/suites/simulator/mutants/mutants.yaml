@@ -1579,11 +1579,11 @@ mutants:
     killedBy: sim
     profile: in-place
     edits:
-      - file: src/operator/members/restore-places.ts
+      - file: src/operator/plan/abandonment.ts
         before: |-
-          ?.report.kind !== "answered")
+          return report?.kind === "answered" || isLost
         after: |-
-          ?.report.kind !== "answered" && at < 0)
+          return report !== undefined || isLost
   - name: volume-of-the-old-cluster-deleted
     group: operator
     rule: "a volume that a cluster without its quorum has left is neither deleted nor reused"

@@ -260,7 +260,7 @@ describe("the status beside a majority that does not respond", () => {
 
     const later = { nowMs: () => START_MS + 600_000 };
     await look(world, later);
-    expect(world.condition("Stalled")).toMatch(/^True/);
+    expect(world.condition("Stalled")).toBe("True/AdminUnreachable");
     expect(world.message("Stalled")).toContain("may still serve clients");
 
     for (const ordinal of [0, 2]) {
