@@ -82,7 +82,7 @@ function whyTooFewVoters(view: MembershipView, { member, cause }: Replacement): 
   return refusal(
     others.length === 0
       ? `${which}: restore a backup`
-      : `${which}: check it with raftctl check, stop the damaged member but keep its volume, and begin a new cluster with raftctl recover`,
+      : `${which}: check it with raftctl check, stop the damaged member but keep its volume, and begin a new cluster with raftctl recover --down ${member.podName}`,
   );
 }
 
