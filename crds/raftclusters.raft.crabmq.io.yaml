@@ -112,6 +112,9 @@ spec:
                 - rule: "!has(self.tls) || !has(self.tls.client) || !has(self.tls.client.certificates) || self.tls.client.certificates == 'None' || has(self.tls.client.authoritySecretName) || has(self.auth)"
                   message: "spec.tls.client.certificates needs spec.tls.client.authoritySecretName, the CAs that sign the certificates of clients, or spec.auth, which creates one"
                   fieldPath: .tls
+                - rule: "!has(self.bootstrap) || !has(self.bootstrap.ifBackupsExist) || self.bootstrap.ifBackupsExist != 'Restore' || has(self.backup)"
+                  message: "spec.bootstrap.ifBackupsExist is Restore, which needs spec.backup, because the backups are looked for in its destination"
+                  fieldPath: .bootstrap
               properties:
                 replicas:
                   description: Number of members, from 1 to 9, or 0 to suspend the cluster as `spec.suspend` does. Members are added or removed one at a time while the cluster serves. An even number tolerates no more failures than the odd number below it; the condition EvenSize reports this.
@@ -1086,6 +1089,18 @@ spec:
                   description: The initial data of a new cluster. This field has no effect on an existing cluster.
                   type: object
                   properties:
+                    ifBackupsExist:
+                      description: What a new cluster does if `spec.backup.destination` has backups under its namespace and name that are newer than what it would start from. With Wait, the default, it is not created. With Restore, it restores the newest of them, unless another cluster may still be the primary.
+                      type: string
+                      enum: [Wait, Restore]
+                    ignoreBackupsOf:
+                      description: The ids of earlier clusters whose backups neither keep the new cluster waiting nor are restored by `ifBackupsExist`. Their files stay. `status.bootstrap.found` lists the ids.
+                      type: array
+                      maxItems: 100
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 64
                     restore:
                       description: Starts the new cluster with the data of a snapshot instead of empty. The snapshot can come from a RaftCluster or from etcd.
                       type: object
@@ -2018,6 +2033,49 @@ spec:
                       description: When the move began.
                       type: string
                       format: date-time
+                bootstrap:
+                  description: The last listing of the backup destination of a new cluster. It is dropped once the cluster has an id.
+                  type: object
+                  required: [destinationHash, listedAt]
+                  properties:
+                    destinationHash:
+                      description: Identifies the destination that was listed.
+                      type: string
+                    listedAt:
+                      description: When the listing began.
+                      type: string
+                      format: date-time
+                    found:
+                      description: The backup folders of earlier clusters with this namespace and name, with the newest first. If there are more than 20, the last entry is the one with the highest revision among the oldest.
+                      type: array
+                      items:
+                        type: object
+                        required: [clusterID, time, revision, unchangedSince]
+                        properties:
+                          clusterID:
+                            description: The id of the cluster, which is the name of its folder.
+                            type: string
+                          time:
+                            description: The time of the folder's newest backup.
+                            type: string
+                            format: date-time
+                          revision:
+                            description: The revision of that backup, or its log index for a custom state machine.
+                            type: integer
+                            format: int64
+                          unchangedSince:
+                            description: When the operator first saw that backup.
+                            type: string
+                            format: date-time
+                          grows:
+                            description: True if the folder has got a backup since the listing before.
+                            type: boolean
+                    problem:
+                      description: Why the listing has failed.
+                      type: string
+                    isRefused:
+                      description: True if the problem lasts until a setting or a permission has changed.
+                      type: boolean
                 recovery:
                   description: The recovery from a permanent loss of quorum that is in progress.
                   type: object

@@ -135,6 +135,9 @@ spec:
   # bootstrap:
   #   restore:
   #     backupName: demo-first
+  #   # A new cluster waits if its backup destination has newer backups under its name. With Restore, it restores them.
+  #   ifBackupsExist: Wait
+  #   ignoreBackupsOf: [] # the ids of earlier clusters whose backups do not count
 
   # If true, Kubernetes refuses to delete the cluster, its namespace, its volumes and its CAs.
   # deletionProtection: true

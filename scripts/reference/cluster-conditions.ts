@@ -23,9 +23,21 @@ const Suspending: ReasonText = "wait";
 const Deleting: ReasonText = "nothing";
 const Starting: ReasonText = "wait";
 const Restoring: ReasonText = [
-  "A Job is restoring the backup in `spec.bootstrap.restore` onto the first volume, or a [restore in place](../operating/restore.md#restore-in-place) is in progress.",
+  "A Job is restoring a backup onto the first volume of a new cluster, or a [restore in place](../operating/restore.md#restore-in-place) is in progress.",
   "Wait, unless the message asks for a confirmation. Give that with `kubectl raft restore --continue`.",
 ];
+const BackupsExist: ReasonText = [
+  "A new cluster is not created, because its backup destination has backups under its name that are newer than what it would start from.",
+  "Run one of the two commands in the message, which [restore the backups or ignore them](../operating/restore.md#a-new-cluster-finds-earlier-backups).",
+];
+const SLOW_STEPS = {
+  Restoring,
+  CheckingBackups: [
+    "A Job is looking for earlier backups of a new cluster, or the operator is making sure that no running cluster still adds to them.",
+    "Wait. If the Job's pod does not start, remove the cause that the message names.",
+  ] satisfies ReasonText,
+  BackupsExist,
+};
 const BootstrapPending: ReasonText = [
   "The first member has not formed the cluster yet.",
   "If this lasts, find out [why the new cluster does not start](../operating/troubleshooting.md#a-new-cluster-does-not-become-ready).",
@@ -96,7 +108,7 @@ const VolumeLost: ReasonText = [
   "Bring the volumes back, or recover from [a surviving member](../operating/something-is-lost.md#recover-from-a-lost-quorum) or [a backup](../operating/restore.md).",
 ];
 const StepFailed: ReasonText = [
-  "The Kubernetes API server or a member has refused an action of the operator, which keeps retrying. A restore from `spec.bootstrap.restore` that fails has this reason too.",
+  "The Kubernetes API server or a member has refused an action of the operator, which keeps retrying. A new cluster also has this reason if its restore fails, or if its backup destination cannot be listed.",
   "Correct the cause that the message quotes, such as a missing permission or an invalid field.",
 ];
 const MemberDiverged: ReasonText = [
@@ -139,6 +151,7 @@ const DEGRADED_AND_STALLED = {
   SecretMissing,
   IdentityMismatch,
   VolumeLost,
+  BackupsExist,
   MemberDiverged,
   MemberDamaged,
   NoGoodCopy,
@@ -203,7 +216,7 @@ export const CLUSTER_CONDITIONS: {
         StepFailed,
         ...SPEC_CHANGES,
         ...MEMBER_CHANGES,
-        Restoring,
+        ...SLOW_STEPS,
       },
     },
   },
@@ -395,7 +408,7 @@ export const CLUSTER_CONDITIONS: {
     reasons: {
       True: {
         Bootstrapping: BootstrapPending,
-        Restoring,
+        ...SLOW_STEPS,
         ...MEMBER_CHANGES,
         WaitingForMembers: [
           "The cluster is not ready, and the operator has no change that it can make.",

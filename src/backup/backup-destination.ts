@@ -30,6 +30,11 @@ export interface BackupDestination extends Partial<Disposable> {
     folder: string,
     isWanted: (key: string) => boolean,
   ): Promise<ReadonlyMap<string, number>>;
+  /**
+   * Visits the keys that begin with `folder` in any order, without holding them all in memory.
+   * Unlike `list`, it fails if a subfolder cannot be read. Wrappers of a destination lack it.
+   */
+  scan?(folder: string, visit: (key: string, storedMs: number | null) => void): Promise<void>;
   /** Deletes an object. It does nothing if the object does not exist. */
   delete(key: string): Promise<void>;
   /**

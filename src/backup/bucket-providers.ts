@@ -17,6 +17,8 @@ interface Provider {
   readonly endpointVariables: readonly string[];
   /** True if requests carry tokens, which only certain hosts may receive. */
   readonly sendsTokens: boolean;
+  /** What the provider calls the permission to list a bucket. */
+  readonly listPermission: string;
   /** What a pod without a Secret needs in order to log in with its workload identity. */
   readonly identity: {
     readonly labels?: Readonly<Record<string, string>>;
@@ -32,6 +34,7 @@ export const PROVIDERS: Readonly<Record<ProviderName, Provider>> = {
     parts: ["bucket"],
     endpointVariables: ["AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"],
     sendsTokens: false,
+    listPermission: "s3:ListBucket",
     identity: {},
     load: () => import("./s3/s3-store.ts"),
   },
@@ -40,6 +43,7 @@ export const PROVIDERS: Readonly<Record<ProviderName, Provider>> = {
     parts: ["account", "container"],
     endpointVariables: [],
     sendsTokens: true,
+    listPermission: "to list blobs, which the role Storage Blob Data Reader includes",
     identity: { labels: { "azure.workload.identity/use": "true" } },
     load: () => import("./azure/azure-store.ts"),
   },
@@ -48,6 +52,7 @@ export const PROVIDERS: Readonly<Record<ProviderName, Provider>> = {
     parts: ["bucket"],
     endpointVariables: [],
     sendsTokens: true,
+    listPermission: "storage.objects.list",
     identity: { variables: { GCE_METADATA_HOST: "169.254.169.254" } },
     load: () => import("./gcs/gcs-store.ts"),
   },

@@ -87,6 +87,17 @@ export class FolderDestination implements BackupDestination {
     return times;
   }
 
+  async scan(folder: string, visit: (key: string, storedMs: number | null) => void): Promise<void> {
+    for (const entry of await this.#entriesOf(folder)) {
+      const key = `${folder}${entry.name}`;
+      if (entry.isDirectory()) {
+        await this.scan(`${key}/`, visit);
+      } else {
+        visit(key, null);
+      }
+    }
+  }
+
   async #keysIn(folder: string): Promise<string[]> {
     const keys: string[][] = [];
     for (const entry of await this.#entriesOf(folder)) {

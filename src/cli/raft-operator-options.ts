@@ -43,6 +43,13 @@ function declareOptions(option: DeclareOption) {
       help: "image for clusters without spec.image; each cluster keeps the first one that it got",
       parse: image,
     }),
+    ownImage: option({
+      name: "own-image",
+      placeholder: "IMAGE",
+      default: "",
+      help: "the operator's image, for Jobs that need its raftctl; default: --default-node-image",
+      parse: optional(image),
+    }),
     defaultNodeArchitectures: option({
       name: "default-node-architectures",
       placeholder: "NAME,NAME...",
@@ -208,7 +215,7 @@ function image(given: GivenOption): string {
   const text = anyText(given);
   if (/\s/.test(text)) {
     given.problem(
-      `--default-node-image must be an image reference without white space, found ${JSON.stringify(text)}`,
+      `--${given.name} must be an image reference without white space, found ${JSON.stringify(text)}`,
     );
   }
   return text;

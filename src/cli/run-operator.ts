@@ -39,6 +39,7 @@ function createProcess(
     {
       namespaces: options.watchNamespaces,
       defaultNodeImage: options.defaultNodeImage,
+      ownImage: options.ownImage,
       defaultNodeArchitectures: options.defaultNodeArchitectures,
       tokenHosts: options.tokenHosts,
       podNamespace: podNamespaceOf(cluster.config),

@@ -575,6 +575,10 @@ export interface SpecFields {
   };
   /** The initial data of a new cluster. This field has no effect on an existing cluster. */
   readonly bootstrap?: {
+    /** What a new cluster does if `spec.backup.destination` has backups under its namespace and name that are newer than what it would start from. With Wait, the default, it is not created. With Restore, it restores the newest of them, unless another cluster may still be the primary. */
+    readonly ifBackupsExist?: "Wait" | "Restore";
+    /** The ids of earlier clusters whose backups neither keep the new cluster waiting nor are restored by `ifBackupsExist`. Their files stay. `status.bootstrap.found` lists the ids. */
+    readonly ignoreBackupsOf?: readonly string[];
     /** Starts the new cluster with the data of a snapshot instead of empty. The snapshot can come from a RaftCluster or from etcd. */
     readonly restore?: {
       /** The name of a completed RaftBackup in the same namespace. */

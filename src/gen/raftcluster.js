@@ -86,6 +86,11 @@ export const RESOURCE_SCHEMA = {
      "rule": "!has(self.tls) || !has(self.tls.client) || !has(self.tls.client.certificates) || self.tls.client.certificates == 'None' || has(self.tls.client.authoritySecretName) || has(self.auth)",
      "message": "spec.tls.client.certificates needs spec.tls.client.authoritySecretName, the CAs that sign the certificates of clients, or spec.auth, which creates one",
      "when": "always"
+    },
+    {
+     "rule": "!has(self.bootstrap) || !has(self.bootstrap.ifBackupsExist) || self.bootstrap.ifBackupsExist != 'Restore' || has(self.backup)",
+     "message": "spec.bootstrap.ifBackupsExist is Restore, which needs spec.backup, because the backups are looked for in its destination",
+     "when": "always"
     }
    ],
    "properties": {
@@ -2219,6 +2224,22 @@ export const RESOURCE_SCHEMA = {
     "bootstrap": {
      "type": "object",
      "properties": {
+      "ifBackupsExist": {
+       "type": "string",
+       "enum": [
+        "Wait",
+        "Restore"
+       ]
+      },
+      "ignoreBackupsOf": {
+       "type": "array",
+       "maxItems": 100,
+       "items": {
+        "type": "string",
+        "minLength": 1,
+        "maxLength": 64
+       }
+      },
       "restore": {
        "type": "object",
        "rules": [

@@ -1,6 +1,7 @@
 import { KubernetesRestores } from "./backup/kubernetes-restores.ts";
 import { restoreVersion } from "./crd/restore.ts";
-import { restoreSnapshot } from "./backup/restore-snapshot.ts";
+import type { ListingDependencies } from "./backup/list-backups.ts";
+import { checkFounding, restoreSnapshot } from "./backup/restore-snapshot.ts";
 import { randomUUID } from "node:crypto";
 import { setMaxListeners } from "node:events";
 import { hostname } from "node:os";
@@ -35,6 +36,7 @@ import { KubernetesHost } from "./kubernetes-host/kubernetes-host.ts";
 import { KubernetesRotation } from "./kubernetes-host/kubernetes-rotation.ts";
 import { KubernetesUsers } from "./kubernetes-host/kubernetes-users.ts";
 import type { AdminDial } from "./kubernetes-host/observation.ts";
+import { OwnedObjects } from "./kubernetes-host/owned-objects.ts";
 import { WATCHED_KINDS } from "./kubernetes-host/watched-kinds.ts";
 import { registerMirrorMetrics } from "./mirrors/mirror-metrics.ts";
 import { MirrorReconciler } from "./mirrors/mirror-reconciler.ts";
@@ -59,6 +61,8 @@ export interface OperatorProcessOptions {
   /** The namespaces to watch. An empty list means all namespaces. */
   readonly namespaces: readonly string[];
   readonly defaultNodeImage: string;
+  /** The operator's image, if it is not `defaultNodeImage`. */
+  readonly ownImage?: string | null;
   /**
    * The CPU architectures that the default node image runs on, named as in the label
    * `kubernetes.io/arch`.
@@ -155,7 +159,7 @@ export class OperatorProcess {
         newToken: createAdminToken,
         hasSeen: (ref) => this.#loop.hasSeen(ref),
         restoreSnapshot: (cluster, facts, signal) =>
-          restoreSnapshot(cluster, { ...facts, tokenHosts: options.tokenHosts }, signal),
+          restoreSnapshot(cluster, { ...facts, ...this.#jobSettings }, signal),
       },
     );
     this.#reconciler = this.#createReconciler({ client, host, users: () => users }, dependencies);
@@ -201,7 +205,7 @@ export class OperatorProcess {
     this.#backups = createBackupLoops(loop, {
       ...shared,
       events: this.#events,
-      defaultImage: options.defaultNodeImage,
+      defaultImage: this.#jobSettings.operatorImage,
       tokenHosts: options.tokenHosts,
     });
     this.#users = new MainLoop(
@@ -364,6 +368,11 @@ export class OperatorProcess {
     }
   }
 
+  get #jobSettings(): Pick<ListingDependencies, "operatorImage" | "tokenHosts"> {
+    const { ownImage, defaultNodeImage, tokenHosts } = this.#options;
+    return { operatorImage: ownImage ?? defaultNodeImage, tokenHosts };
+  }
+
   #notReadyCauses(): readonly string[] {
     const causes = [...this.#loop.failures];
     if (!this.#loop.hasSynced) {
@@ -409,6 +418,7 @@ export class OperatorProcess {
     dependencies: OperatorProcessDependencies,
   ): ClusterReconciler {
     const { lease } = this.#options;
+    const objects = new OwnedObjects({ client });
     return new ClusterReconciler(
       {
         defaultImage: this.#options.defaultNodeImage,
@@ -440,6 +450,12 @@ export class OperatorProcess {
                 )
               : null,
         }),
+        checkFounding: (cluster, signal) =>
+          checkFounding(
+            cluster,
+            { ...this.#jobSettings, client, objects, nowMs: Date.now() },
+            signal,
+          ),
         checkProtection: (question, signal) =>
           checkProtection(question, { client, nowMs: this.#clock.now() }, signal),
         rotation: new KubernetesRotation({

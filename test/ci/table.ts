@@ -243,7 +243,7 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
   ],
   "e2e-access": [scenarios("access", 25)],
   "e2e-mirrors": [scenarios("mirrors", 25)],
-  "e2e-backups": [scenarios("backups", 25)],
+  "e2e-backups": [scenarios("backups", 30)],
   "e2e-buckets": [scenarios("buckets", 20, "azurite", "gcs")],
   "e2e-volumes": [scenarios("volumes", 25)],
   "e2e-operator": [scenarios("operator", 25)],

@@ -112,6 +112,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   ],
   operator: [
     "backup/bucket-providers.ts",
+    "backup/snapshot-names.ts",
     "fairness",
     "grpc",
     "gen",

@@ -64,6 +64,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            {{- if .Values.defaultNodeImage }}
+            - name: RAFT_OWN_IMAGE
+              value: {{ include "raft-operator.image" . | quote }}
+            {{- end }}
             {{- $own := printf "^%s([:@]|$)" (regexQuoteMeta .Values.image.repository) }}
             {{- if and .Values.defaultNodeImage (not (regexMatch $own .Values.defaultNodeImage)) }}
             # The operator's image records on which architectures it runs. Those of another image are unknown.

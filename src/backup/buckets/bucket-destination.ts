@@ -87,6 +87,10 @@ export class BucketDestination implements BackupDestination, Disposable {
     return times;
   }
 
+  scan(folder: string, visit: (key: string, storedMs: number | null) => void): Promise<void> {
+    return this.#visit(folder, false, ({ key, storedMs }) => visit(key, storedMs));
+  }
+
   async delete(key: string): Promise<void> {
     const { once, attempts } = this.#callsFor(key);
     try {

@@ -12,6 +12,13 @@ import type { Job, Pod } from "../kube-runtime/kube-types.ts";
  * has already been running is stopped at once.
  */
 const ENDS_AFTER_SECONDS = 1;
+/**
+ * The pod of a Job may wait this long for its volume or for a Kubernetes node before the operator
+ * reports that as a problem.
+ */
+const START_MAX_MS = 120_000;
+/** What Kubernetes says about a pod that starts normally, for example while it pulls an image. */
+const STARTING = new Set(["Pending", "ContainerCreating", "PodInitializing"]);
 
 /**
  * Returns the current outcome of a Job. If raftctl has failed but a sidecar container keeps its pod
@@ -19,13 +26,17 @@ const ENDS_AFTER_SECONDS = 1;
  */
 export async function followJob(
   client: KubeClient,
-  { job, labelSelector }: { readonly job: Job; readonly labelSelector: string },
+  {
+    job,
+    labelSelector,
+    endsWithExit,
+  }: { readonly job: Job; readonly labelSelector: string; readonly endsWithExit?: boolean },
   signal: AbortSignal,
 ): Promise<JobOutcome> {
   const { namespace = "default" } = job.metadata;
   const { items } = await client.list(PODS, { namespace, labelSelector }, signal);
   const pods = podsOf(job, items);
-  const outcome = outcomeOf(job, pods);
+  const outcome = outcomeOf(job, pods, endsWithExit);
   if (outcome.kind !== "running") {
     return outcome;
   }
@@ -60,6 +71,15 @@ export async function endJob(client: KubeClient, job: Job, signal: AbortSignal):
       signal,
     );
   }
+}
+
+/** Whether the problem of a Job's pod has lasted too long to be part of a normal start. */
+export function isStuck(
+  job: Job,
+  { problem, nowMs }: { readonly problem: string; readonly nowMs: number },
+): boolean {
+  const ageMs = nowMs - Date.parse(job.metadata.creationTimestamp ?? "");
+  return !STARTING.has(problem) && ageMs >= START_MAX_MS;
 }
 
 function isEnding(pod: Pod): boolean {

@@ -60,12 +60,13 @@ export type JobOutcome =
 
 /**
  * Derives the outcome of a Job from its conditions and the termination messages of its pods. Has no
- * side effects.
+ * side effects. With `endsWithExit`, the Job is complete as soon as raftctl has succeeded, which
+ * Kubernetes records on the Job only some seconds later.
  */
-export function outcomeOf(job: Job, pods: readonly Pod[]): JobOutcome {
+export function outcomeOf(job: Job, pods: readonly Pod[], endsWithExit = false): JobOutcome {
   const own = podsOf(job, pods);
   const ends = own.map(endOf).filter((end) => end !== undefined);
-  const isDone = own.some((pod) => isHeld(pod) && endOf(pod)?.exitCode === 0);
+  const isDone = own.some((pod) => (endsWithExit || isHeld(pod)) && endOf(pod)?.exitCode === 0);
   if (isDone || trueConditionOf(job, "Complete") !== undefined) {
     const result = ends.find((end) => end.exitCode === 0);
     const output = result?.message ?? "";

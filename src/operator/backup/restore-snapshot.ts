@@ -4,7 +4,9 @@ import { whyNotUsableSecrets } from "./pod-secrets.ts";
 import { usedSettings } from "./backup-settings.ts";
 import { pathOf } from "./destination-bucket.ts";
 import type { TokenHosts } from "./destination-pod.ts";
-import { followJob } from "./follow-job.ts";
+import { checkEarlierBackups } from "./earlier-backups.ts";
+import type { ListingDependencies } from "./list-backups.ts";
+import { followJob, isStuck } from "./follow-job.ts";
 import { hasEnded, toRaftBackup } from "./raft-backup.ts";
 import { buildRestoreJob, hasOutdatedSettings, type RestoreSource } from "./restore-job.ts";
 import { HostError } from "../crd/host-error.ts";
@@ -28,18 +30,13 @@ import { isOwned, type OwnedObjects } from "../kubernetes-host/owned-objects.ts"
 import type { Claim } from "../kube-runtime/kube-types.ts";
 
 const LOOK_EVERY_MS = 2000;
-/**
- * The pod of a restore Job may wait this long for its volume or for a Kubernetes node before the
- * operator reports that as a problem.
- */
-const START_MAX_MS = 120_000;
-/** What Kubernetes says about a pod that starts normally, for example while it pulls an image. */
-const STARTING = new Set(["Pending", "ContainerCreating", "PodInitializing"]);
 
 interface Dependencies {
   readonly client: KubeClient;
   readonly objects: OwnedObjects;
   readonly image: string;
+  /** The default is the members' image. */
+  readonly operatorImage?: string;
   readonly tokenHosts?: TokenHosts;
   /** Unix time in milliseconds. */
   readonly nowMs: number;
@@ -47,11 +44,12 @@ interface Dependencies {
 }
 
 /**
- * Fills the first volume of a new cluster with the snapshot that its spec names, before any member
- * exists. Resolves once that is done, or if there is nothing to do.
+ * Fills the first volume of a new cluster before any member exists, with the snapshot that its spec
+ * names or with a newer backup of an earlier cluster. Resolves once that is done, or if there is
+ * nothing to do.
  *
  * @throws HostError UNAVAILABLE while it is in progress; INVALID if a volume exists that does not
- * stem from this restore, or if the snapshot cannot be restored.
+ * stem from this restore, if the snapshot cannot be restored, or if newer backups need a decision.
  */
 export async function restoreSnapshot(
   cluster: RaftCluster,
@@ -60,21 +58,24 @@ export async function restoreSnapshot(
 ): Promise<void> {
   const { metadata, spec, status } = cluster;
   const hasBegun = status?.clusterID !== undefined || copiedCluster(cluster) !== null;
-  if (spec.bootstrap?.restore === undefined || hasBegun) {
+  const isAsked = spec.bootstrap?.restore !== undefined;
+  if (hasBegun || (!isAsked && spec.backup === undefined)) {
     return;
   }
   const { client } = dependencies;
   const claims = (await listClaims(client, cluster, signal)).filter(
     (claim) => claimOrdinal(metadata.name, claim.metadata.name) !== null,
   );
-  const own = claims.find(
-    (claim) => claim.metadata.annotations?.[RESTORED_FOR_ANNOTATION] === metadata.uid,
-  );
+  const own = ownClaim(cluster, claims);
   if (own?.metadata.annotations?.[RESTORED_ANNOTATION] !== undefined) {
     await deleteJobs(cluster, client, signal);
     return;
   }
   const others = claims.filter((claim) => claim !== own).map((claim) => claim.metadata.name);
+  if (!isAsked && others.length > 0) {
+    // These volumes may hold a cluster, whose adoption must not wait for a bucket.
+    return;
+  }
   if (own === undefined && (await isDoneOn(claims, { cluster, client }, signal))) {
     dependencies.event(NOT_RESTORED);
     return;
@@ -84,7 +85,16 @@ export async function restoreSnapshot(
       `the volume claims ${others.join(", ")} exist already, so nothing was restored or started: to keep their data, remove spec.bootstrap, and the cluster adopts them. To go back to the backup afterwards, use kubectl raft restore, which keeps the old volumes. To get the backup beside them, give the cluster another name`,
     );
   }
-  const source = await findSource(cluster, client, signal);
+  const start = { cluster, source: await knownSource(cluster, client, signal), hasVolumes: false };
+  const { operatorImage = dependencies.image } = dependencies;
+  const source =
+    (await checkEarlierBackups(start, { ...dependencies, operatorImage }, signal)) ??
+    start.source ??
+    (isAsked ? await findSource(cluster, client, signal) : null);
+  if (source === null) {
+    // A restore that was called off must not go on writing to the first member's volume.
+    return own && stopOtherJobs(cluster, { client, wanted: null }, signal);
+  }
   const keys = { ...metadata, ...source, encryption: source.encryption, use: "read" } as const;
   const problem = await whyNotUsableSecrets(client, keys, signal);
   if (problem !== null) {
@@ -97,6 +107,32 @@ export async function restoreSnapshot(
   }
   await fillVolume(cluster, { ...dependencies, manifest, source }, signal);
   await deleteJobs(cluster, client, signal);
+}
+
+/**
+ * Repeats the check for earlier backups just before a cluster is founded, because volumes that
+ * existed beforehand have only now turned out to belong to no cluster.
+ *
+ * @throws HostError while the cluster has to wait.
+ */
+export async function checkFounding(
+  cluster: RaftCluster,
+  dependencies: ListingDependencies,
+  signal: AbortSignal,
+): Promise<void> {
+  const { client } = dependencies;
+  if (cluster.spec.backup === undefined) {
+    return;
+  }
+  const own = ownClaim(cluster, await listClaims(client, cluster, signal));
+  if (own?.metadata.annotations?.[RESTORED_ANNOTATION] === undefined) {
+    const source = await knownSource(cluster, client, signal);
+    await checkEarlierBackups({ cluster, source, hasVolumes: true }, dependencies, signal);
+  }
+}
+
+function ownClaim({ metadata: { uid } }: RaftCluster, claims: readonly Claim[]): Claim | undefined {
+  return claims.find(({ metadata }) => metadata.annotations?.[RESTORED_FOR_ANNOTATION] === uid);
 }
 
 /** Whether a claim records that an earlier resource has finished this very restore on it. */
@@ -114,12 +150,7 @@ async function isDoneOn(
   }
   // Releases before 0.6.0 have recorded only the path, which does not identify a point in time.
   const { toTime, toRevision, timeline } = cluster.spec.bootstrap?.restore ?? {};
-  const source = await findSource(cluster, client, signal).catch((error: unknown) => {
-    if (error instanceof HostError && error.code === "INVALID") {
-      return null;
-    }
-    throw error;
-  });
+  const source = await knownSource(cluster, client, signal);
   return (toTime ?? toRevision ?? timeline) === undefined && source?.path === path;
 }
 
@@ -147,7 +178,7 @@ async function deleteJobs(
  */
 async function stopOtherJobs(
   cluster: RaftCluster,
-  { client, wanted }: { readonly client: KubeClient; readonly wanted: string },
+  { client, wanted }: { readonly client: KubeClient; readonly wanted: string | null },
   signal: AbortSignal,
 ): Promise<void> {
   const { namespace } = cluster.metadata;
@@ -230,16 +261,20 @@ async function fillVolume(
       await client.mergePatch(claimRef, { metadata: { annotations } }, signal);
       return;
     }
-    case "failed":
+    case "failed": {
+      const advice =
+        cluster.spec.bootstrap?.ifBackupsExist === "Restore"
+          ? "choose another backup with spec.bootstrap.restore and spec.bootstrap.ignoreBackupsOf"
+          : "correct spec.bootstrap.restore";
       throw invalid(
-        `the snapshot ${source.path} cannot be restored: ${outcome.message}; correct spec.bootstrap.restore, or delete the Job ${name} to try again`,
+        `the snapshot ${source.path} cannot be restored: ${outcome.message}; ${advice}, or delete the Job ${name} to try again`,
       );
+    }
     default: {
       const problem = outcome?.problem ?? null;
       const message = `restoring the snapshot ${source.path} to ${claim}${problem === null ? "" : `: ${problem}`}`;
-      const ageMs = facts.nowMs - Date.parse(job?.metadata.creationTimestamp ?? "");
-      const isStuck = problem !== null && !STARTING.has(problem) && ageMs >= START_MAX_MS;
-      throw isStuck || outcome?.state === "retrying"
+      const isLate = job !== null && problem !== null && isStuck(job, { ...facts, problem });
+      throw isLate || outcome?.state === "retrying"
         ? new HostError(message, NOT_YET)
         : inProgress(message);
     }
@@ -254,6 +289,23 @@ const NOT_YET = { code: "UNAVAILABLE", retryAfterMs: LOOK_EVERY_MS } as const;
  */
 function inProgress(message: string): HostError {
   return new HostError(message, NOT_YET, { progress: "Restoring" });
+}
+
+/** Returns what `spec.bootstrap.restore` names, or null if that is unset or cannot be found. */
+async function knownSource(
+  cluster: RaftCluster,
+  client: KubeClient,
+  signal: AbortSignal,
+): Promise<RestoreSource | null> {
+  try {
+    const isAsked = cluster.spec.bootstrap?.restore !== undefined;
+    return isAsked ? await findSource(cluster, client, signal) : null;
+  } catch (error) {
+    if (error instanceof HostError && error.code === "INVALID") {
+      return null;
+    }
+    throw error;
+  }
 }
 
 async function findSource(

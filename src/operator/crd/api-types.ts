@@ -15,6 +15,11 @@ export const FINALIZER = "raft.crabmq.io/cleanup";
 export const RECOVER_FROM = "raft.crabmq.io/recover-from";
 /** The annotation with which a user asks for a trial restore. Each new value starts one. */
 export const TRIAL_REQUEST = "raft.crabmq.io/trial-restore";
+/**
+ * The annotation with a time up to which backups do not keep a new cluster from starting. If that
+ * time is not before the creation of the resource, the destination is not even listed.
+ */
+export const IGNORE_BACKUPS_UNTIL = "raft.crabmq.io/ignore-backups-until";
 
 /** The maximum number of members of a cluster. The CRD allows no more replicas. */
 export const MEMBERS_MAX = 9;
@@ -504,6 +509,29 @@ export interface EarlierArchive {
   readonly recoverableUntil?: string;
 }
 
+/** The newest backup in the folder of an earlier cluster with the same namespace and name. */
+export interface FoundBackups {
+  readonly clusterID: string;
+  readonly time: string;
+  readonly revision: number;
+  /** When the operator first saw this backup as the folder's newest. */
+  readonly unchangedSince: string;
+  /** True if the listing before had another backup as the folder's newest. */
+  readonly grows?: boolean;
+}
+
+/** The last listing of a new cluster's backup destination. It has either `found` or `problem`. */
+export interface BootstrapStatus {
+  readonly destinationHash: string;
+  /** When the listing began. */
+  readonly listedAt: string;
+  /** The newest folder comes first. */
+  readonly found?: readonly FoundBackups[];
+  readonly problem?: string;
+  /** True if the problem lasts until a setting or a permission has changed. */
+  readonly isRefused?: boolean;
+}
+
 export interface RaftClusterStatus {
   readonly observedGeneration?: number;
   /**
@@ -537,6 +565,8 @@ export interface RaftClusterStatus {
    * with it. Once it is set, the operator never creates another empty cluster for this resource.
    */
   readonly clusterID?: string;
+  /** It is dropped once the cluster has an id. */
+  readonly bootstrap?: BootstrapStatus;
   /** A revision that this cluster, or one that it has replaced, is known to have reached. */
   readonly passedRevision?: number;
   /** The disk format that the cluster uses, according to its leader. */

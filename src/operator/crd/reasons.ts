@@ -18,6 +18,7 @@ export const DEGRADED_REASONS = [
   "SecretMissing",
   "IdentityMismatch",
   "VolumeLost",
+  "BackupsExist",
   "MemberDiverged",
   "MemberDamaged",
   "NoGoodCopy",
@@ -65,8 +66,8 @@ export const SPEC_CHANGE_REASONS = [
 ] as const;
 export type SpecChangeReason = (typeof SPEC_CHANGE_REASONS)[number];
 
-/** The reason of an action of the operator that has not failed, but takes long. */
-export type SlowStepReason = "Restoring";
+/** The reason of an action of the operator that has not failed, but takes long or waits. */
+export type SlowStepReason = "Restoring" | "CheckingBackups" | "BackupsExist";
 
 type UnavailableReason =
   | "QuorumLost"

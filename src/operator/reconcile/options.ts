@@ -78,6 +78,8 @@ export interface ClusterReconcilerDependencies {
     question: ProtectionQuestion,
     signal: AbortSignal,
   ) => Promise<ProtectionCheck | null>;
+  /** Throws a HostError if a new cluster must not be founded yet, because of earlier backups. */
+  readonly checkFounding?: (cluster: RaftCluster, signal: AbortSignal) => Promise<void>;
   /** Polls the leaders of clusters that have no change in progress, until their next reconcile. */
   readonly leaders?: Pick<LeaderWatch, "follow" | "forget">;
   /**

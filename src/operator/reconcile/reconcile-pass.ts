@@ -339,6 +339,9 @@ export class ReconcilePass {
       looks.forget(this.#key, isEnsure ? "none" : undefined);
     }
     try {
+      if (step.kind === "reserveBootstrap") {
+        await this.#dependencies.checkFounding?.(observation.cluster, this.#signal);
+      }
       const written = await act(step, this.#act, {
         observation,
         deadlineMs: this.#options.adminDeadlineMs,

@@ -46,6 +46,8 @@ const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Findin
     identity.kind === "mismatch" ? { message: identity.message, needsPerson: true } : null,
   VolumeLost: ({ assessment: { identity } }) =>
     identity.kind === "volumeLost" ? { message: identity.message, needsPerson: true } : null,
+  BackupsExist: ({ failure }) =>
+    failure?.progress === "BackupsExist" ? { message: failure.message, needsPerson: true } : null,
   MemberDiverged: ({ observation }) => {
     const message = divergedSentence(observation);
     return message === "" ? null : { message, needsPerson: true };

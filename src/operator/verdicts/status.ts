@@ -88,6 +88,7 @@ export function computeStatus(
     ...(context.image === undefined ? {} : { image: context.image }),
     ...(before.nodeImages === undefined ? {} : { nodeImages: before.nodeImages }),
     ...(before.clusterID === undefined ? {} : { clusterID: before.clusterID }),
+    ...(before.clusterID === undefined && before.bootstrap && { bootstrap: before.bootstrap }),
     ...(formatVersion === undefined ? {} : { formatVersion }),
     ...(passed === undefined ? {} : { passedRevision: passed }),
     ...(before.nextNodeID === undefined ? {} : { nextNodeID: before.nextNodeID }),

@@ -44,6 +44,7 @@ const AT_ONCE: ReadonlySet<string> = new Set([
   "SecretMissing",
   "IdentityMismatch",
   "VolumeLost",
+  "BackupsExist",
   "MemberDiverged",
   "MemberDamaged",
 ]);

@@ -36,6 +36,11 @@ export const REFUSED: readonly RefusedCase[] = [
     spec: {},
     says: "metadata.name must start with a letter",
   },
+  {
+    what: "a restore of earlier backups without a destination",
+    spec: { bootstrap: { ifBackupsExist: "Restore" } },
+    says: "spec.bootstrap.ifBackupsExist is Restore, which needs spec.backup",
+  },
   { what: "a name with a dot", name: "a.b", spec: {}, says: "metadata.name must start with a" },
   {
     what: "a reserved variable of auxiliary pods",

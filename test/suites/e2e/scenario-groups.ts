@@ -13,6 +13,7 @@ import { COORDINATOR, TUTORIAL_PAGE } from "./scenarios/coordinator.ts";
 import { CREDENTIAL_ROTATION } from "./scenarios/credential-rotation.ts";
 import { DAMAGED_MEMBER } from "./scenarios/damaged-member.ts";
 import { DEAD_MACHINE } from "./scenarios/dead-machine.ts";
+import { DELETED_NAMESPACE } from "./scenarios/deleted-namespace.ts";
 import { DNS_OUTAGE } from "./scenarios/dns-outage.ts";
 import { DRAINS } from "./scenarios/drains.ts";
 import { EVICTIONS } from "./scenarios/evictions.ts";
@@ -173,6 +174,7 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
     WHOLE_LIFE,
     S3_BACKUPS,
     CONTINUOUS_BACKUP,
+    DELETED_NAMESPACE,
     ARCHIVE_OUTAGE,
     ARCHIVE_SUSPENSION,
     KEY_ROTATION,

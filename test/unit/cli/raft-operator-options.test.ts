@@ -34,6 +34,7 @@ describe("raft-operator options", () => {
         kubeconfig: null,
         watchNamespaces: [],
         defaultNodeImage: "raftcluster:1",
+        ownImage: null,
         tokenHosts: [],
         defaultNodeArchitectures: ["amd64"],
         leaderElect: true,

@@ -272,6 +272,14 @@ describe.skipIf(HELM === null)("the chart (needs helm)", () => {
     expect(environment({})).not.toContainEqual(variable);
   });
 
+  it("tells the operator its own image if new clusters get another", () => {
+    const values = { defaultNodeImage: "node:1", image: { repository: "own", tag: "2" } };
+
+    expect(JSON.stringify(podTemplate(render(values)).spec.containers)).toContain(
+      JSON.stringify({ name: "RAFT_OWN_IMAGE", value: "own:2" }),
+    );
+  });
+
   it("gives the pods further labels, and keeps those that select them", () => {
     const podLabels = {
       component: "storage",

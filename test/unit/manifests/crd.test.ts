@@ -178,6 +178,8 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
     issuerRef: { name: "x", kind: "Issuer", group: "cert-manager.io" },
   },
   bootstrap: {
+    ifBackupsExist: "Wait",
+    ignoreBackupsOf: ["x"],
     restore: {
       backupName: "x",
       source: DESTINATION,
@@ -252,6 +254,13 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
   image: "x",
   nodeImages: { repository: "x", architectures: ["amd64"] },
   clusterID: "x",
+  bootstrap: {
+    destinationHash: "x",
+    listedAt: "x",
+    found: [{ clusterID: "x", time: "x", revision: 1, unchangedSince: "x", grows: true }],
+    problem: "x",
+    isRefused: true,
+  },
   metricsKey: "0123456789abcdef0123456789abcdef",
   passedRevision: 3_000_000_000_000,
   formatVersion: 13,
@@ -540,6 +549,7 @@ describe("the definition of RaftCluster", () => {
       "metadata.name must have at most 40 characters: nam",
       "metadata.name must start with a letter and hold on",
       "spec.tls.client.certificates needs spec.tls.client",
+      "spec.bootstrap.ifBackupsExist is Restore, which ne",
       "spec.replicas must be from 1 to 9, or 0 to suspend",
       "spec.image must be an image reference without whit",
       "spec.storage.size must be a positive quantity, suc",

@@ -147,7 +147,11 @@ function mentionedBy(
   const parts = parentOf(path).split("/");
   const isOwn = parts.at(-4) === metadata.namespace && parts.at(-3) === metadata.name;
   const restored = restoredFrom.map((one) => mention(accessTo(one, parentOf(path)), "restore"));
-  return [...abandoned, ...archived, ...(isOwn ? restored : [])];
+  const found = (status?.bootstrap?.found ?? []).flatMap(({ clusterID, time }) => {
+    const key = backup && folderOf(backup.destination, { ...metadata, clusterID });
+    return backup && key ? [mention(accessTo(backup, key), "status", time)] : [];
+  });
+  return [...abandoned, ...archived, ...found, ...(isOwn ? restored : [])];
 }
 
 function mention(

@@ -2,7 +2,12 @@ import { type AccessModes, usedSettings } from "../../../operator/backup/backup-
 import { messageOf } from "../../../operator/backup/backup-status.ts";
 import type { TimelineText } from "../../../backup/archive/timeline.ts";
 import { type RaftBackup, toRaftBackup } from "../../../operator/backup/raft-backup.ts";
-import type { ArchiveStatus, RaftCluster } from "../../../operator/crd/api-types.ts";
+import {
+  type ArchiveStatus,
+  IGNORE_BACKUPS_UNTIL,
+  type RaftCluster,
+} from "../../../operator/crd/api-types.ts";
+import { rfc3339 } from "../../../operator/crd/rfc3339.ts";
 import { recordedRevision } from "../../../operator/facts/passed-revision.ts";
 import { textAt, valueAt } from "../../../utils/json.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
@@ -14,6 +19,7 @@ import {
   folderOfBackup,
   nameOf,
 } from "./backup-folders.ts";
+import { forAnotherName } from "./copied-spec.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { type CommandContext, kubectlLine } from "../shell/context.ts";
 import { KubernetesClusters } from "../clusters/kubernetes-clusters.ts";
@@ -277,15 +283,22 @@ function restoreLines(
   const suffix = "-back";
   const newName = `${name.slice(0, NAME_LENGTH_MAX - suffix.length)}${suffix}`;
   const access = withModes(cluster, { modes, newName });
+  const renamed = cluster === null ? { fields: {}, comments: [] } : forAnotherName(cluster);
+  // An earlier copy may have left backups under the new name. They must not hold this one up, but
+  // those that this one will make must, in case its manifest is applied again after an accident.
+  const annotations =
+    cluster?.spec.backup === undefined
+      ? ""
+      : `, annotations: { ${IGNORE_BACKUPS_UNTIL}: "${rfc3339(Date.now())}" }`;
   return [
     `To restore ${what} as a new cluster${leftOut.length === 0 ? "" : `, with the same spec except for ${leftOut.join(", ")}`}:`,
     `${kubectlLine(context, { words: "create -f -", namespace })} <<'END'`,
     "apiVersion: raft.crabmq.io/v1alpha1",
     "kind: RaftCluster",
-    `metadata: { name: ${newName} }`,
+    `metadata: { name: ${newName}${annotations} }`,
     "spec:",
-    ...access.comments.map((comment) => `  # ${comment}`),
-    ...fields({ ...kept, ...access.fields }, "  "),
+    ...[...access.comments, ...renamed.comments].map((comment) => `  # ${comment}`),
+    ...fields({ ...kept, ...access.fields, ...renamed.fields }, "  "),
     "  bootstrap:",
     "    restore:",
     ...fields({ ...restore, raiseRevisionAbove: highestRevision(known) }, "      "),

@@ -25,6 +25,7 @@ export type LocalUse =
 const APPLIES: LocalUse = { kind: "applies" };
 const NO_PODS = noted("it has processes and folders instead of pods and volume claims");
 const NO_SERVICES = noted("its members listen only on 127.0.0.1");
+const NO_DESTINATION = noted("it never looks for earlier backups");
 const ALL_ADMITTED = noted("it admits every RaftUser of its manifest");
 
 function noted(why: string): LocalUse {
@@ -59,6 +60,8 @@ export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ...applying("spec.auth.maxLimits", "storage watches callsPerSecond"),
   ["spec.image", { kind: "depends" }],
   ["spec.bootstrap.restore", { kind: "depends" }],
+  ["spec.bootstrap.ifBackupsExist", NO_DESTINATION],
+  ["spec.bootstrap.ignoreBackupsOf", NO_DESTINATION],
   ["spec.auth.certificates", { kind: "depends" }],
   ["spec.imagePullPolicy", NO_PODS],
   ["spec.imagePullSecrets", NO_PODS],

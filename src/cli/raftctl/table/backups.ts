@@ -70,6 +70,19 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
       (await import("../snapshot/snapshot-keep.ts")).snapshotKeep(context, false),
   },
   {
+    name: "snapshot folders",
+    ...ONE_FOLDER,
+    options: [...BUCKETS, ...JSON_OUTPUT],
+    summary: "list the backup folders of the clusters that had one name",
+    details:
+      "FOLDER/ is PREFIX/NAMESPACE/NAME/ in a cluster's backup destination, with one subfolder for each cluster id. At most 20 are shown, with the newest first. No encryption key is needed.",
+    examples: {
+      "Find the folder of a lost cluster": "raftctl snapshot folders backups/default/demo/",
+    },
+    run: async (context) =>
+      (await import("../snapshot/snapshot-folders.ts")).snapshotFolders(context),
+  },
+  {
     name: "snapshot status",
     ...ONE_FILE,
     options: ["skip-hash-check", "encryption-key", ...BUCKETS, ...JSON_OUTPUT],

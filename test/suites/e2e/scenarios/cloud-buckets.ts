@@ -11,7 +11,7 @@ import { HttpProxy } from "../../../support/http-proxy.ts";
 import { inParallel, numbersBelow } from "../../../support/in-parallel.ts";
 import { untilArchive } from "../archives.ts";
 import { backupWith, checkComplete, createBackup, hasEnded, whyOf } from "../backups.ts";
-import { type ClusterRef, deleteCluster, raftCluster, waitReady } from "../clients.ts";
+import { type ClusterRef, deleteCluster, patchSpec, raftCluster, waitReady } from "../clients.ts";
 import {
   createBucketKeys,
   EMULATORS,
@@ -119,8 +119,10 @@ async function archiveAndRestore(
       const stringData = { key: await generateIdentity() };
       await kubernetes.apply({ apiVersion: "v1", kind: "Secret", metadata, stringData });
       const backup = { schedule: "0 3 1 1 *", continuous: {}, destination, encryption };
-      await kubernetes.apply(raftCluster(cluster, { backup, auxiliaryPods }));
+      // With spec.backup, a new cluster would itself wait for the Secret.
+      await kubernetes.apply(raftCluster(cluster, { auxiliaryPods }));
       await waitReady(context, cluster);
+      await patchSpec(context, cluster, { backup });
       await untilArchive(scene, "the Secret", ({ message = "" }) =>
         message.includes("credentialsSecretName does not exist"),
       );
@@ -144,7 +146,9 @@ async function archiveAndRestore(
   await step("a new cluster has the state of an earlier second", async () => {
     const back = { namespace, name: "back" };
     const restore = { source: destination, path: pathOf(folder), toTime: between, encryption };
-    await kubernetes.apply(raftCluster(back, { bootstrap: { restore }, auxiliaryPods }));
+    // The new cluster lists this destination before it starts.
+    const backup = { schedule: "0 3 1 1 *", destination };
+    await kubernetes.apply(raftCluster(back, { bootstrap: { restore }, backup, auxiliaryPods }));
     await waitReady(context, back, WAIT_MAX_MS);
     const revision = await load.revisionOf(context, back);
     check(revision === wanted, `revision ${revision} is restored, not ${wanted}`);

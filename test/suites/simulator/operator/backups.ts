@@ -83,8 +83,12 @@ export class Backups {
     return this.#checks.findUnsettled();
   }
 
-  /** `raftctl snapshot save` in the pod of a Job. */
+  /** `raftctl snapshot save` or `snapshot folders` in the pod of a Job. */
   async save(job: FakeObject): Promise<PodEnd> {
+    if (job.metadata.name === `${KEY.name}-list-backups`) {
+      // Nobody here would choose between a restore and an empty start, so no folder is reported.
+      return { exitCode: EXIT_CODE.ok, message: JSON.stringify({ folders: [] }) };
+    }
     const revision = this.#simulation.leader?.parts?.kv?.revision();
     if (revision === undefined) {
       return { exitCode: EXIT_CODE.unavailable, message: "raftctl: no member answers" };

@@ -20,6 +20,7 @@ const WITHOUT_CLUSTER = [
   "demo",
   "snapshot keep",
   "snapshot release",
+  "snapshot folders",
   "snapshot status",
   "snapshot verify",
   "snapshot export",

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
 import { snapshotName } from "../../../../../src/backup/snapshot-names.ts";
+import { IGNORE_BACKUPS_UNTIL } from "../../../../../src/operator/crd/api-types.ts";
 import { valueAt } from "../../../../../src/utils/json.ts";
 import type { FakeApiServer } from "../../../../support/fake-api-server.ts";
 import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
@@ -131,6 +132,11 @@ const RESTORE_OLD = { source: { s3: KMS }, path: OLD, encryption: ENCRYPTION };
 
 it.each([
   ["a recovery", ENCRYPTED, { abandoned: { clusterIDs: ["old"], volumes: [] } }],
+  [
+    "its listing has found one",
+    ENCRYPTED,
+    { bootstrap: { found: [{ clusterID: "old", time: "2026-03-10T03:00:00Z" }] } },
+  ],
   ["its archive has moved", ENCRYPTED, { earlierArchives: [{ folder: `s3://b/${OLD}` }] }],
   ["a restore of a folder", { backup: NIGHTLY, bootstrap: { restore: RESTORE_OLD } }, {}],
   [
@@ -167,6 +173,46 @@ it("prints a manifest that keeps the spec and raises the revision", async () => 
     expect(spec).not.toHaveProperty(field);
     expect(text).toMatch(new RegExp(`except for .*${field}`));
   }
+});
+
+it("prints a manifest that does not refer to the original's pods", async () => {
+  const labelled = (key: string, name: string): object => ({
+    topologyKey: "zone",
+    labelSelector: { matchLabels: { [key]: name } },
+  });
+  const own = labelled("raft.crabmq.io/cluster", "demo");
+  const foreign = labelled("raft.crabmq.io/cluster", "other");
+  const expression = { key: "app.kubernetes.io/instance", operator: "In", values: ["demo"] };
+  const byExpression = { topologyKey: "zone", labelSelector: { matchExpressions: [expression] } };
+  const placement = (first: object, second: object): object => ({
+    topologySpreadConstraints: [first, foreign],
+    affinity: {
+      podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [own] },
+      podAntiAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: [second, foreign],
+        preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm: first }],
+      },
+    },
+  });
+  const given = { podTemplate: { spec: placement(own, byExpression) }, tls: { secretName: "own" } };
+  addBackup(await startWith(given, {}), "demo-first", "demo");
+
+  const { text, spec } = await shown();
+
+  const bare = { topologyKey: "zone" };
+  expect(valueAt(spec, "podTemplate")).toEqual({ spec: placement(bare, bare) });
+  expect(text).toMatch(/# The certificate in the Secret own .* set tls.secretName/);
+});
+
+it("prints a manifest that ignores the backups that an earlier copy has made so far", async () => {
+  addBackup(await startWith({ backup: NIGHTLY }, {}), "demo-first", "demo");
+  const beforeMs = Date.now() - 1000;
+
+  const [, metadata = ""] = /^metadata: (.*)/m.exec((await shown()).text) ?? [];
+
+  const untilMs = Date.parse(parse(metadata).annotations[IGNORE_BACKUPS_UNTIL]);
+  expect(untilMs).toBeGreaterThan(beforeMs);
+  expect(untilMs).toBeLessThanOrEqual(Date.now());
 });
 
 function inForce(mode: string, client: string): object {
