@@ -56,6 +56,10 @@ spec:
         # endpoint: https://s3.example.com # Set this if the bucket is not at AWS.
         credentialsSecretName: s3-credentials
 
+  # If the volumes are gone and the bucket has backups of this name, the cluster waits for you.
+  # With Restore, it restores them by itself. Read docs/operating/gitops.md for when that is wrong.
+  # bootstrap: { ifBackupsExist: Restore }
+
   networkPolicy:
     # Only pods in the cluster's own namespace can connect as clients.
     clients:

@@ -57,6 +57,15 @@ const CASES: Readonly<Record<DegradedReason, Case>> = {
     }),
     stalled: "True",
   },
+  BackupsExist: {
+    arrange: () => {
+      const world = new FakeWorld();
+      const detail = { code: "INVALID", what: "spec.bootstrap" } as const;
+      world.failEnsure = new HostError("it has backups", detail, { progress: "BackupsExist" });
+      return Promise.resolve(world);
+    },
+    stalled: "True",
+  },
   MemberDiverged: {
     arrange: clusterOfThree((world) => {
       world.diverged.add(2);
