@@ -262,7 +262,10 @@ tests:
       - expr: count by (raftcluster, secret, severity) (ALERTS{alertname="RaftSecretMissing", alertstate="firing"})
         eval_time: 1m
         exp_samples:
-          - { labels: '{raftcluster="demo", secret="demo-admin-token", severity="critical"}', value: 1 }
+          - {
+              labels: '{raftcluster="demo", secret="demo-admin-token", severity="critical"}',
+              value: 1,
+            }
   - name: the operator cannot reach a majority, and Prometheus sees a leader in only one cluster
     interval: 1m
     input_series:
