@@ -28,6 +28,7 @@ import {
   revisionNotes,
   type RevisionOutlook,
 } from "./recovery-notes.ts";
+import { activeRestore } from "../../../operator/crd/restore.ts";
 
 const ASK_DEADLINE_MS = 5000;
 const WITHDRAW_MAX_MS = 10_000;
@@ -93,6 +94,12 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
       terminal.out(JSON.stringify(result));
     }
     return EXIT_CODE.ok;
+  }
+  if (activeRestore(before) !== null) {
+    throw new CliError(
+      `nothing was changed: a restore is in progress, so finish it, or end it with ${commandLine(run, `restore ${name} --cancel`)}`,
+      EXIT_CODE.failure,
+    );
   }
   const chosen = chooseSurvivor(survivors, from);
   const loss = await whyNotBest(run, chosen);
@@ -298,7 +305,7 @@ function refusalOf(run: Run, chosen: Survivor): CliError {
   }
   const { name, namespace } = before.metadata;
   const place = cluster.isLocal
-    ? "the output of local up"
+    ? "the output of local up, or logs/raftctl.log in the cluster's folder,"
     : kubectlLine(context, { words: `describe raft ${name}`, namespace });
   return new CliError(
     `nothing was changed: the operator refused the request, and ${place} shows why; an operator of 0.7.0 must be upgraded first`,

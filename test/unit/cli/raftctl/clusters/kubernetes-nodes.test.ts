@@ -263,6 +263,17 @@ it("kubectl raft recover names no pod as down for --yes, and prints the complete
   });
 });
 
+it("kubectl raft recover says that a restore has to be cancelled first", async () => {
+  const server = await startServer({ "demo-0:2382": await survivor(0, { index: 20, term: 3 }) });
+  const requests = operate(server, () => true);
+  setStatus(server, { clusterID: "old", restore: { id: "r", phase: "Prepared" } });
+
+  const ran = await kubectlRaft("recover", "--from=demo-0", "--yes");
+
+  expect([ran.code, requests]).toEqual([1, []]);
+  expect(ran.notes.at(-1)).toMatch(/with kubectl raft restore demo --cancel$/);
+});
+
 it("kubectl raft recover withdraws a request that the operator has not begun in time", async () => {
   const server = await startServer({ "demo-0:2382": await survivor(0, { index: 20, term: 3 }) });
 
