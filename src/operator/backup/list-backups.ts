@@ -82,7 +82,11 @@ export function notListed(
     bucket !== null && isRefused
       ? ` The listing needs the permission ${PROVIDERS[bucket.provider].listPermission}.`
       : "";
-  const message = `the cluster is not created until ${parentText(listed)} has been checked for its earlier backups: ${problem}.${permission} The operator keeps trying. To skip the check, run: kubectl annotate raft ${name} --namespace ${namespace} --overwrite ${IGNORE_BACKUPS_UNTIL}=${creationTimestamp}`;
+  const start =
+    listed.cluster.spec.bootstrap?.restore === undefined
+      ? "with an empty store instead of any backup"
+      : "from spec.bootstrap.restore even if there are newer backups";
+  const message = `the cluster is not created until ${parentText(listed)} has been checked for its earlier backups: ${problem}.${permission} The operator keeps trying. To skip the check, and start ${start}, run: kubectl annotate raft ${name} --namespace ${namespace} --overwrite ${IGNORE_BACKUPS_UNTIL}=${creationTimestamp}`;
   return new HostError(
     message,
     isRefused

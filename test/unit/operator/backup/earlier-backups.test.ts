@@ -217,6 +217,7 @@ describe("the listing", () => {
 
     const { code, message = "" } = (await cluster.settle()) ?? {};
     expect([code, message]).toEqual(["INVALID", expect.stringContaining("s3:ListBucket")]);
+    expect(message).toContain("To skip the check, and start with an empty store");
     cluster.ignoreUntil(message.split(`${IGNORE_BACKUPS_UNTIL}=`)[1] ?? "");
 
     expect(await cluster.later()).toBeNull();
