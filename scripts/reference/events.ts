@@ -102,6 +102,10 @@ export const EVENTS: {
         "The operator could not tell which cluster the restored backup is from, so it has kept [the retained CAs and admin token](../operating/something-is-lost.md#retained-secrets).",
         "If the deleted cluster's clients must have no access, replace the credentials with `kubectl raft rotate`.",
       ],
+      SecretsNotFound: [
+        "The cluster continues on its volumes, but [its retained Secrets](../operating/something-is-lost.md#retained-secrets) were gone, so it has new CAs and a new admin token.",
+        "Give the clients their new Secrets, or put copies of the old ones back with `kubectl replace`.",
+      ],
       SecretNotRetained: [
         "The admission plugin `OwnerReferencesPermissionEnforcement`, which OpenShift enables, keeps the operator from removing the owner of a Secret that should outlive the cluster.",
         "Run the command in the message.",

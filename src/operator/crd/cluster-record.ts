@@ -24,6 +24,14 @@ export const NOT_RESTORED: ClusterEvent = {
     "nothing was restored from spec.bootstrap.restore, because the cluster has already begun, and continues on its volumes; to go back to a backup, use kubectl raft restore",
 };
 
+export const SECRETS_NOT_FOUND: ClusterEvent = {
+  type: "Warning",
+  reason: "SecretsNotFound",
+  action: "Adopt",
+  message:
+    "the Secrets that this cluster had before were not found, so it uses other CAs and another admin token: give the clients their new Secrets, or put the old ones back with kubectl replace",
+};
+
 export function restoreHashOf({ spec }: RaftCluster): string | undefined {
   return spec.bootstrap?.restore && hashOf(spec.bootstrap.restore);
 }

@@ -254,6 +254,7 @@ export interface EventReasons {
     | "RestoreSkipped"
     | "SecretsReplaced"
     | "SecretsReused"
+    | "SecretsNotFound"
     | "SecretNotRetained"
     | "Restoring"
     | MemberChangeReason

@@ -90,6 +90,8 @@ export interface ClusterObservation
   readonly certificateState?: CertificateState;
   /** The credentials whose Secrets are gone, and that only their owner may replace. */
   readonly missingCredentials?: readonly Credential[];
+  /** The missing credentials whose Secrets have come back, but from before the last rotation. */
+  readonly outdatedCopies?: readonly Credential[];
 }
 
 /**

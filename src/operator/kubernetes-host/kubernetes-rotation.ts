@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { RaftCluster } from "../crd/api-types.ts";
+import type { Credential, RaftCluster } from "../crd/api-types.ts";
 import { instanceSelectorText, PENDING_KEY, rotationSecretName } from "../crd/names.ts";
 import { ROTATE } from "../crd/rotation.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
@@ -11,6 +11,8 @@ import { checkUsable, OwnedObjects } from "./owned-objects.ts";
 import { toRaftCluster } from "./raft-cluster.ts";
 import { SharedSecret } from "./shared-secret.ts";
 import { buildTokenSecret } from "./manifests/token-secret.ts";
+import { reportedMissing, secretsOf } from "../crd/credential-secrets.ts";
+import { isFromBefore } from "./secret-record.ts";
 
 const REFRESHED_ANNOTATION = "raft.crabmq.io/secrets-version";
 
@@ -62,6 +64,20 @@ export class KubernetesRotation implements RotationHost {
   async replaceToken(cluster: RaftCluster, token: string, signal: AbortSignal): Promise<void> {
     const manifest = buildTokenSecret(cluster, token);
     await this.#objects.apply(cluster, { kind: SECRETS, manifest, keepsOwners: true }, signal);
+  }
+
+  async outdatedCopies(cluster: RaftCluster, signal: AbortSignal): Promise<readonly Credential[]> {
+    const { metadata, status } = cluster;
+    const outdated: Credential[] = [];
+    for (const credential of status?.rotation === undefined ? [] : reportedMissing(cluster)) {
+      const [name = ""] = secretsOf(cluster, [credential]);
+      const ref = { kind: SECRETS, namespace: metadata.namespace, name };
+      const found = await this.#client.get(ref, signal);
+      if (found !== null && isFromBefore(found, status?.rotation)) {
+        outdated.push(credential);
+      }
+    }
+    return outdated;
   }
 
   /**

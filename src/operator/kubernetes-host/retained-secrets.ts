@@ -98,7 +98,8 @@ export class RetainedSecrets {
     const isNews = (["clusterIDs", "access", "rotation"] as const).some(
       (field) => !isDeepStrictEqual(before[field], after[field]),
     );
-    if (isNews && after.clusterIDs.length > 0) {
+    const areBack = cluster.status?.missingSecrets !== undefined && !status.missingSecrets;
+    if ((isNews || areBack) && after.clusterIDs.length > 0) {
       await this.#record(cluster, status, signal);
     }
   }
@@ -145,7 +146,9 @@ export class RetainedSecrets {
         ...(rotation && { rotation }),
       });
       const record = { resourceUid: cluster.metadata.uid, retained };
-      if (clusterIdsIn(status).length === 0 || isDeepStrictEqual(record, before)) {
+      // A Secret that was put back keeps its own record until that has shown how old it is.
+      const isUnchecked = status?.missingSecrets?.includes(secret.metadata.name) === true;
+      if (isUnchecked || clusterIdsIn(status).length === 0 || isDeepStrictEqual(record, before)) {
         own.push(secret);
         continue;
       }

@@ -86,6 +86,17 @@ export function rotationOn(secrets: readonly KubeObject[]): RotationStatus | und
   };
 }
 
+/**
+ * Whether a copy of a Secret was saved before this rotation began, or before it was completed. Such
+ * a copy may hold revoked credentials. A Secret without a record is taken as it is.
+ */
+export function isFromBefore(secret: KubeObject, rotation: RotationStatus | undefined): boolean {
+  const record = recordOn(secret);
+  const saved = record?.retained.rotation;
+  const missesEnd = rotation?.phase === "Complete" && saved?.phase !== "Complete";
+  return record !== null && (saved?.id !== rotation?.id || missesEnd);
+}
+
 function toRotation(value: unknown): RotationStatus | null {
   const [id, since, cause] = ["id", "since", "cause"].map((field) => textAt(value, field));
   const phase = ROTATION_PHASES.find((one) => one === valueAt(value, "phase"));

@@ -23,7 +23,7 @@ import {
   stalePods,
   wronglyAbandonedId,
 } from "./recovery.ts";
-import { copiedCluster, NOT_RESTORED } from "../crd/cluster-record.ts";
+import { copiedCluster, NOT_RESTORED, SECRETS_NOT_FOUND } from "../crd/cluster-record.ts";
 import { withPresentVolumes } from "../members/ordinals.ts";
 import { activeRestore } from "../crd/restore.ts";
 import { decideRestore } from "./restore.ts";
@@ -696,7 +696,11 @@ function adopt(facts: Facts, clusterId: string): Step {
     message: `took over cluster ${clusterId}, ${assigned.length > 0 ? "found on the volumes" : "which this copy of the resource names"}${isKept ? "; all of its history is kept unless spec.compaction is set" : ""}`,
   };
   const decisions = { clusterID: clusterId, nextNodeID: String(highest + 1), ...recovered };
-  const events = cluster.spec.bootstrap?.restore === undefined ? [event] : [event, NOT_RESTORED];
+  const events = [
+    event,
+    ...(cluster.spec.bootstrap?.restore === undefined ? [] : [NOT_RESTORED]),
+    ...(facts.observation.usesSecrets === true && !isRetained ? [SECRETS_NOT_FOUND] : []),
+  ];
   return { kind: "adopt", ...decided(facts, decisions, events) };
 }
 

@@ -12,6 +12,7 @@ import { orProblem } from "../cluster-certificates/problem.ts";
 import type { Credential } from "../crd/api-types.ts";
 import { reportedMissing } from "../crd/credential-secrets.ts";
 import { findMissingCredentials } from "../rotation/missing-credentials.ts";
+import { CREDENTIALS } from "../crd/rotation.ts";
 
 interface Dependencies extends Pick<ClusterReconcilerDependencies, "rotation" | "logger"> {
   readonly host: Pick<Host, "certificates" | "sharedFiles" | "writeStatus" | "recordEvent">;
@@ -56,7 +57,7 @@ export async function keepCredentials(
 /** Adds what the cluster's Secrets say. Those that the look has just read are not read again. */
 async function withSecrets(
   observation: ClusterObservation,
-  { host, isCached = false }: Dependencies,
+  { host, rotation, isCached = false }: Dependencies,
   signal: AbortSignal,
 ): Promise<ClusterObservation> {
   const { cluster, usesSecrets } = observation;
@@ -71,8 +72,12 @@ async function withSecrets(
     ? await orProblem(findMissingCredentials(seen, host.certificates, signal), signal)
     : [];
   // A Secret that cannot be read is reported with the certificates, and may still be missing.
-  const missingCredentials = "problem" in found ? reportedMissing(cluster) : found;
-  return { ...observation, ...(retained && { retained }), missingCredentials };
+  const absent = "problem" in found ? reportedMissing(cluster) : found;
+  const outdatedCopies = (await rotation?.outdatedCopies?.(cluster, signal)) ?? [];
+  const missingCredentials = CREDENTIALS.filter(
+    (one) => absent.includes(one) || outdatedCopies.includes(one),
+  );
+  return { ...observation, ...(retained && { retained }), missingCredentials, outdatedCopies };
 }
 
 async function keepAllCertificates(

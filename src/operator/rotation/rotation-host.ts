@@ -1,4 +1,4 @@
-import type { RaftCluster } from "../crd/api-types.ts";
+import type { Credential, RaftCluster } from "../crd/api-types.ts";
 
 /** The admin tokens that the members of a cluster are given. */
 export interface StoredTokens {
@@ -34,6 +34,8 @@ export interface RotationHost {
   ): Promise<void>;
   /** Writes the admin token's Secret anew, on a host where that can be missing. */
   replaceToken?(cluster: RaftCluster, token: string, signal: AbortSignal): Promise<void>;
+  /** Returns the credentials that were missing, and have come back as too old a copy. */
+  outdatedCopies?(cluster: RaftCluster, signal: AbortSignal): Promise<readonly Credential[]>;
   /** Hurries changed Secrets to the cluster's pods, once for each `version`. */
   refreshMounts?(cluster: RaftCluster, version: string, signal: AbortSignal): Promise<void>;
   /** Removes the request from exactly this version of the resource, and returns the result. */

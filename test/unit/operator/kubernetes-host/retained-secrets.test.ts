@@ -416,6 +416,28 @@ describe("the record of a rotation", () => {
     expect(await kept(world)).toEqual([undefined, ""]);
   });
 
+  it.each([
+    ["before the rotation", 0, ["users-ca"]],
+    ["its wait for clients", 1, ["users-ca"]],
+    ["after its end", 2, []],
+  ])("tells whether a copy from %s may be put back", async (_when, saved, outdated) => {
+    await using world = await startCluster();
+    const complete = { ...WAITING, phase: "Complete" } as const;
+    const copies = [];
+    for (const fields of [{}, { rotation: WAITING }, { rotation: complete }]) {
+      await writeStatus(world, { clusterID: "first", ...fields });
+      copies.push(world.server.get("secrets", "demo-users")!.metadata.annotations);
+    }
+    const missingSecrets = ["demo-users"];
+    await writeStatus(world, { clusterID: "first", rotation: complete, missingSecrets });
+
+    world.server.change("secrets", "demo-users", { metadata: { annotations: copies[saved] } });
+    await reconcile(world);
+
+    const { cluster } = await world.observe();
+    expect(await rotationOf(world).outdatedCopies(cluster, SIGNAL)).toEqual(outdated);
+  });
+
   it("says that the rotation has failed if one Secret is from before its end", async () => {
     await using world = await startRotation();
     const { annotations } = world.server.get("secrets", "demo-users")!.metadata;

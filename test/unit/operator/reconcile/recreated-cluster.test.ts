@@ -35,6 +35,22 @@ describe("a cluster that is created again on its volumes", () => {
     expect(world.current().status?.compaction).toEqual(compaction);
   });
 
+  it.each([true, false])(
+    "warns unless its Secrets were retained (retained: %s)",
+    async (isKept) => {
+      const world = await startCluster(3);
+      const observe = world.observe.bind(world);
+      const sharedFiles = world.sharedFiles.bind(world);
+
+      await recreate(world, () => {
+        world.observe = async () => ({ ...(await observe())!, usesSecrets: true });
+        world.sharedFiles = isKept ? world.sharedFiles.bind(world) : sharedFiles;
+      });
+
+      expect(world.events.some(({ reason }) => reason === "SecretsNotFound")).toBe(!isKept);
+    },
+  );
+
   it("continues beside the volumes that a recovery has abandoned", async () => {
     const world = await startCluster(3);
     world.starting.add(0).add(2);

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { ROTATE } from "../../../../src/operator/crd/rotation.ts";
+import { CREDENTIALS, ROTATE } from "../../../../src/operator/crd/rotation.ts";
 import { retainedOf } from "../../../../src/operator/crd/retention.ts";
 import { DAY_MS } from "../../../../src/tls/expiry.ts";
 import { RotationWorld } from "./rotation-world.ts";
@@ -96,6 +96,26 @@ describe("while Secrets are missing", () => {
     expect(world.certificates.files?.certificate).not.toBe(certificate);
     expect(world.refusals(client)).toEqual([]);
     expect([...world.certificates.own.keys()]).toEqual([]);
+  });
+
+  it("copies from before a rotation stay reported, until another rotation revokes them", async () => {
+    const leaked = world.newClient();
+    const [{ files, authority }, { tokens }] = [world.certificates, world];
+    const users = world.certificates.own.get("demo-users")!;
+    world.ask("skip-client-wait", "all");
+    await world.settle();
+    ALL.forEach((name) => DELETIONS[name]());
+    await world.round();
+
+    Object.assign(world.certificates, { files, authority }).own.set("demo-users", users);
+    Object.assign(world, { tokens, hasToken: true, oldCopies: CREDENTIALS });
+    await world.settle();
+    expect(world.cluster.status?.missingSecrets).toHaveLength(3);
+
+    world.ask("skip-client-wait", "all");
+    expect(await world.settle()).toBe("Complete");
+    expect(world.refusals(world.newClient())).toEqual([]);
+    expect(world.refusals(leaked)).toHaveLength(9);
   });
 
   it("a rotation waits for them instead of failing, and gives way to one that helps", async () => {

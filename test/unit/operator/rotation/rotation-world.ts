@@ -2,6 +2,7 @@ import { nextRequest, type Wish } from "../../../../src/cli/raftctl/rotate/next-
 import type { StoredCertificates } from "../../../../src/operator/cluster-certificates/certificate-store.ts";
 import type {
   ClusterEvent,
+  Credential,
   RaftCluster,
   RaftClusterStatus,
 } from "../../../../src/operator/crd/api-types.ts";
@@ -26,6 +27,7 @@ import { sampleCluster } from "../crd/sample-cluster.ts";
 import type { RetainedStatus } from "../../../../src/operator/crd/retention.ts";
 import type { SharedFiles } from "../../../../src/operator/facts/host.ts";
 import { secretRecords } from "../../../../src/operator/verdicts/missing-secrets.ts";
+import { reportedMissing } from "../../../../src/operator/crd/credential-secrets.ts";
 
 /** What a client or a member presents, and what it trusts. */
 export interface Caller {
@@ -56,6 +58,8 @@ export class RotationWorld implements RotationHost {
   hasToken = true;
   /** What is recorded on the Secrets. */
   retained: RetainedStatus | undefined;
+  /** The credentials whose Secrets have a record from before the last rotation. */
+  oldCopies: readonly Credential[] = [];
   pending = "";
   members: readonly Member[] = [];
   raftUsers: readonly UserProgress[] = [];
@@ -173,6 +177,10 @@ export class RotationWorld implements RotationHost {
     return hasToken
       ? { adminToken: tokens.current, abandonedClusterIds: [], ...(retained && { retained }) }
       : { adminToken: null, abandonedClusterIds: [] };
+  }
+
+  async outdatedCopies(cluster: RaftCluster): Promise<readonly Credential[]> {
+    return reportedMissing(cluster).filter((one) => this.oldCopies.includes(one));
   }
 
   async replaceToken(_cluster: RaftCluster, current: string): Promise<void> {
