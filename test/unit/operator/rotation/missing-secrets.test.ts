@@ -133,6 +133,20 @@ describe("while Secrets are missing", () => {
   });
 });
 
+it("no CA is created if the Secrets are deleted just after the operator has read them", async () => {
+  const sharedFiles = world.sharedFiles.bind(world);
+  world.sharedFiles = () => {
+    (["demo-tls", "demo-authority", "demo-users"] as const).forEach((name) => DELETIONS[name]());
+    world.sharedFiles = sharedFiles;
+    return sharedFiles();
+  };
+
+  await world.round();
+
+  const { files, authority, own } = world.certificates;
+  expect([files, authority, own.has("demo-users")]).toEqual([null, null, false]);
+});
+
 it("the members' certificate is issued again if only its Secret is deleted", async () => {
   const client = world.newClient();
   DELETIONS["demo-tls"]();
