@@ -97,7 +97,11 @@ export async function checkEarlierBackups(
   );
 }
 
-/** @throws HostError INVALID */
+/**
+ * Returns the time up to which the cluster's annotation ignores backups, or -Infinity without it.
+ *
+ * @throws HostError INVALID if the annotation is no time, or is too far in the future.
+ */
 function ignoredUntil({ metadata }: RaftCluster, nowMs: number): number {
   const text = metadata.annotations?.[IGNORE_BACKUPS_UNTIL];
   if (text === undefined) {

@@ -44,7 +44,7 @@ export interface ListingDependencies {
   /** The cluster's own image may lack the command. */
   readonly operatorImage: string;
   readonly tokenHosts?: TokenHosts;
-  /** Unix time in milliseconds. */
+  /** The present time, as Unix time in milliseconds. */
   readonly nowMs: number;
 }
 

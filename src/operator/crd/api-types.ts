@@ -523,7 +523,7 @@ export interface FoundBackups {
 /** The last listing of a new cluster's backup destination. It has either `found` or `problem`. */
 export interface BootstrapStatus {
   readonly destinationHash: string;
-  /** When the listing began. */
+  /** The time at which the Job of this listing was created. */
   readonly listedAt: string;
   /** The newest folder comes first. */
   readonly found?: readonly FoundBackups[];

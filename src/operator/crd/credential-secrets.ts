@@ -8,9 +8,13 @@ const SECRET_NAMES: Readonly<Record<Credential, (clusterName: string) => string>
   "users-ca": usersSecretName,
 };
 
+export function secretOf({ metadata }: RaftCluster, credential: Credential): string {
+  return SECRET_NAMES[credential](metadata.name);
+}
+
 /** Returns the names of the Secrets that hold these credentials. */
 export function secretsOf(cluster: RaftCluster, credentials: readonly Credential[]): string[] {
-  return credentials.map((credential) => SECRET_NAMES[credential](cluster.metadata.name));
+  return credentials.map((credential) => secretOf(cluster, credential));
 }
 
 /** Returns the credentials that the operator keeps for a cluster with this spec. */
@@ -26,8 +30,8 @@ export function establishedCas(cluster: RaftCluster): readonly Credential[] {
 }
 
 /** Returns the credentials whose Secrets the status reports as missing. */
-export function reportedMissing({ metadata, status }: RaftCluster): readonly Credential[] {
+export function reportedMissing(cluster: RaftCluster): readonly Credential[] {
   return CREDENTIALS.filter((one) =>
-    status?.missingSecrets?.includes(SECRET_NAMES[one](metadata.name)),
+    cluster.status?.missingSecrets?.includes(secretOf(cluster, one)),
   );
 }

@@ -18,7 +18,12 @@ export function changeAbandoned(
   { clusterId, isOver }: { readonly clusterId: string; readonly isOver: boolean },
 ): string {
   const others = parseAbandoned(before).filter((id) => id !== clusterId);
-  return [...others, ...(isOver ? [] : [clusterId])].map((id) => `${id}\n`).join("");
+  return formatAbandoned([...others, ...(isOver ? [] : [clusterId])]);
+}
+
+/** Writes the list of abandoned clusters in the form that `parseAbandoned` reads. */
+export function formatAbandoned(clusterIds: readonly string[]): string {
+  return clusterIds.map((id) => `${id}\n`).join("");
 }
 
 /**

@@ -11,7 +11,7 @@ import { checkUsable, OwnedObjects } from "./owned-objects.ts";
 import { toRaftCluster } from "./raft-cluster.ts";
 import { SharedSecret } from "./shared-secret.ts";
 import { buildTokenSecret } from "./manifests/token-secret.ts";
-import { reportedMissing, secretsOf } from "../crd/credential-secrets.ts";
+import { reportedMissing, secretOf } from "../crd/credential-secrets.ts";
 import { isFromBefore } from "./secret-record.ts";
 
 const REFRESHED_ANNOTATION = "raft.crabmq.io/secrets-version";
@@ -70,7 +70,7 @@ export class KubernetesRotation implements RotationHost {
     const { metadata, status } = cluster;
     const outdated: Credential[] = [];
     for (const credential of status?.rotation === undefined ? [] : reportedMissing(cluster)) {
-      const [name = ""] = secretsOf(cluster, [credential]);
+      const name = secretOf(cluster, credential);
       const ref = { kind: SECRETS, namespace: metadata.namespace, name };
       const found = await this.#client.get(ref, signal);
       if (found !== null && isFromBefore(found, status?.rotation)) {

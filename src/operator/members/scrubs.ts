@@ -13,7 +13,7 @@ const PERCENT_STEP = 10;
 
 /**
  * The scrubs (full checks of the stored data) that some voters must pass before another member is
- * removed. They cannot come later, because a removed member no longer repairs the others.
+ * removed. Only a member of the configuration can repair the damage that a scrub finds.
  */
 export interface RequiredScrubs {
   readonly voters: readonly ViewMember[];

@@ -38,11 +38,15 @@ export async function findMissingCredentials(
       : cas;
   if (awaited.includes("members-ca")) {
     const ca = await store.readCa(cluster, signal);
-    missing.push(...(ca === null || intactCa(ca) === null ? (["members-ca"] as const) : []));
+    if (ca === null || intactCa(ca) === null) {
+      missing.push("members-ca");
+    }
   }
   if (awaited.includes("users-ca")) {
     const ca = await readPair(cluster, usersSecretName(cluster.metadata.name), store, signal);
-    missing.push(...(ca === null ? (["users-ca"] as const) : []));
+    if (ca === null) {
+      missing.push("users-ca");
+    }
   }
   return missing;
 }

@@ -98,9 +98,12 @@ export class RotationRound {
    */
   async #takeOverRecord(): Promise<boolean> {
     const { status } = this.#cluster;
+    if (status?.clusterID === undefined) {
+      return false;
+    }
     const retained = retainedRotationFor(this.#observation.retained, status);
-    if (status?.clusterID === undefined || status.rotation !== undefined || !retained) {
-      return status?.clusterID !== undefined;
+    if (status.rotation !== undefined || retained === undefined) {
+      return true;
     }
     // The phase begins anew, so that a confirmation in a saved manifest revokes nothing.
     const isActive = activeRotation({ status: { rotation: retained } }) !== null;

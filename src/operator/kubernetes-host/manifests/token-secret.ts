@@ -1,7 +1,7 @@
 import type { RaftCluster } from "../../crd/api-types.ts";
 import { secretMeta, type Manifest } from "./manifest.ts";
 import { ABANDONED_KEY, TOKEN_KEY, tokenSecretName } from "../../crd/names.ts";
-import { abandonedClusters } from "../../facts/abandoned-clusters.ts";
+import { abandonedClusters, formatAbandoned } from "../../facts/abandoned-clusters.ts";
 
 export interface TokenSecretManifest extends Manifest {
   readonly type: "Opaque";
@@ -13,9 +13,7 @@ export interface TokenSecretManifest extends Manifest {
  * the abandoned clusters again, because their members rely on that list when they return.
  */
 export function buildTokenSecret(cluster: RaftCluster, token: string): TokenSecretManifest {
-  const abandoned = abandonedClusters(cluster.status ?? {})
-    .map((id) => `${id}\n`)
-    .join("");
+  const abandoned = formatAbandoned(abandonedClusters(cluster.status ?? {}));
   return {
     apiVersion: "v1",
     kind: "Secret",
