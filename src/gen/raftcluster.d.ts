@@ -655,9 +655,11 @@ export interface SpecFields {
       readonly toRevision?: number;
       /** The timeline to restore from, in quotes, such as "1". `kubectl raft backups` lists the names. If unset, the newest timeline that has the requested state is used. */
       readonly timeline?: string;
-      /** The highest revision that clients may have seen, or 0 if you do not know it. The restored cluster continues far above this revision, the backup, and earlier restores of the same backup, and clients read their data again. This field overrides `bumpRevision`, except with an image that predates it, which adds `bumpRevision` or else a billion. */
+      /** Keeps the revision, the history and the leases of the backup. Set this only if no client has used the original since the backup, or if those clients never use the copy. Otherwise the restored cluster continues far above the backup and its earlier restores, so that clients read their data again, and their leases end. */
+      readonly keepRevision?: boolean;
+      /** The highest revision that clients may have seen, if you know one. The restored cluster continues far above this revision too. This field overrides `bumpRevision`. */
       readonly raiseRevisionAbove?: number;
-      /** The number that is added to the revision of the restored cluster. It makes clients that have seen newer revisions than those in the snapshot read their data again. */
+      /** Raises the revision by exactly this number, instead of above all that clients can have seen. Two restores of one backup then use the same revisions. */
       readonly bumpRevision?: number;
       /** Set this to true if the file is a copy of an etcd's member/snap/db. Unlike a snapshot, such a copy does not end with a hash that could be checked. */
       readonly skipHashCheck?: boolean;

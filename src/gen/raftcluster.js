@@ -2259,6 +2259,11 @@ export const RESOURCE_SCHEMA = {
          "when": "always"
         },
         {
+         "rule": "!has(self.keepRevision) || !self.keepRevision || !(has(self.raiseRevisionAbove) || has(self.bumpRevision))",
+         "message": "spec.bootstrap.restore.keepRevision cannot be combined with raiseRevisionAbove or bumpRevision",
+         "when": "always"
+        },
+        {
          "rule": "!has(self.toTime) || (has(self.path) && self.path.endsWith('/'))",
          "message": "spec.bootstrap.restore.toTime needs a path that ends with '/': the folder of a continuous backup",
          "when": "always"
@@ -2523,6 +2528,9 @@ export const RESOURCE_SCHEMA = {
          "maxLength": 100,
          "pattern": "^[0-9]+(-[0-9A-Za-z.]+)?$",
          "what": "the timeline to restore from, in quotes, such as \"1\""
+        },
+        "keepRevision": {
+         "type": "boolean"
         },
         "raiseRevisionAbove": {
          "type": "integer",

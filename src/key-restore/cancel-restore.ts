@@ -82,7 +82,8 @@ export async function cancelRestore(
         restoresCreation: true,
         checkPut: (key) => capacity.checkPut(key),
       },
-      (difference) => copyAndOpen({ gate, difference, capacity, writes, revision }),
+      (difference) =>
+        copyAndOpen({ gate, difference, capacity, writes, revision, endsLeases: false }),
     );
   });
 }

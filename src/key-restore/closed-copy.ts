@@ -1,4 +1,5 @@
 import { bytesOf, entriesOf, groupsOf } from "../mirror/entries.ts";
+import { LOSS_MARK, NEW_LOSS_MARK, NO_LOSS_MARK } from "../model/after-loss.ts";
 import type { CopiedChange } from "../model/keyspaces.ts";
 import { LeaseJournal, type LeaseTimes } from "./lease-journal.ts";
 import type { RestoreWrites } from "./restore-writes.ts";
@@ -15,6 +16,8 @@ interface ClosedCopy {
   readonly writes: RestoreWrites;
   /** The cluster's revision rises to at least this one before any key is written. */
   readonly revision: number;
+  /** True if the tenant's clients must learn that their leases have ended. */
+  readonly endsLeases: boolean;
 }
 
 /**
@@ -24,7 +27,7 @@ interface ClosedCopy {
  * @throws KeyRestoreError
  */
 export async function copyAndOpen(copy: ClosedCopy): Promise<number> {
-  const { gate, difference, capacity, writes, revision } = copy;
+  const { gate, difference, capacity, writes, revision, endsLeases } = copy;
   const { presentLeases, wantedLeases } = difference;
   const bytesMax = capacity.own.commandBytesMax;
   const copyLeases = async (times: LeaseTimes, { note }: LeaseJournal): Promise<void> => {
@@ -54,7 +57,13 @@ export async function copyAndOpen(copy: ClosedCopy): Promise<number> {
       .filter(([id, ttl]) => presentLeases.get(id) !== ttl),
   );
   const noteLengthMax = Math.min(NOTE_LENGTH_MAX, bytesMax / 4);
-  await copyLeases(changed, journal.with(changed, presentLeases, noteLengthMax));
+  const noted = endsLeases ? new Map([...changed, [LOSS_MARK.id, LOSS_MARK.ttl]]) : changed;
+  const last = journal.with(noted, presentLeases, noteLengthMax);
+  await copyLeases(changed, last);
+  // A cancellation takes back the mark of the restore that it undoes.
+  if (endsLeases || journal.hasChanged(LOSS_MARK.id)) {
+    await gate.copy({ leases: endsLeases ? NEW_LOSS_MARK : [NO_LOSS_MARK] }, last.note);
+  }
   return await gate.open();
 }
 

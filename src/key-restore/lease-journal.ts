@@ -57,6 +57,10 @@ export class LeaseJournal {
     return [this.provisionalTtl, ...(parts ?? ["lost"])].join(" ");
   }
 
+  hasChanged(id: Int64): boolean {
+    return this.#earlier?.has(id) === true;
+  }
+
   /** Returns the leases from before the restore, or null if they are no longer known. */
   original(present: LeaseTimes): LeaseTimes | null {
     if (this.#earlier === null) {

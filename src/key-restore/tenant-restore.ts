@@ -1,4 +1,6 @@
+import { LOSS_MARK } from "../model/after-loss.ts";
 import { COPIED_REVISION_MAX } from "../model/keyspaces.ts";
+import { raisedRevision } from "../model/raised-revision.ts";
 import type { Snapshot } from "../snapshot-files/snapshot.ts";
 import type { TenantKeys } from "../snapshot-files/tenant-keys.ts";
 import { copyAndOpen } from "./closed-copy.ts";
@@ -20,6 +22,8 @@ export interface RestoreParts {
   readonly gate: TenantGate | null;
   readonly snapshot: Snapshot;
   readonly saved: TenantKeys;
+  /** The owner knows that no writes are lost, so the leases stay and the revision is not raised. */
+  readonly keepsRevision?: boolean;
 }
 
 /** Whoever has asked for the restore. */
@@ -78,9 +82,16 @@ export class TenantRestore {
 
   /** Compares again, because clients could write until the tenant was closed, and then copies. */
   async #finishClosed(gate: TenantGate): Promise<number> {
-    const { revision } = this.#parts.snapshot;
+    const { snapshot, saved, keepsRevision = false } = this.#parts;
+    // The clients of this very tenant have seen no revision that this cluster has not reached.
+    const isOwn = saved.identity !== undefined && saved.identity === gate.found.identity;
+    const revision =
+      keepsRevision || isOwn
+        ? snapshot.revision
+        : raisedRevision({ highestKnown: snapshot.revision, nowMs: Date.now() });
+    const copy = { gate, writes: this.writes, revision, endsLeases: !keepsRevision };
     return await this.#compare((difference, capacity) =>
-      copyAndOpen({ gate, difference, capacity, writes: this.writes, revision }),
+      copyAndOpen({ ...copy, difference, capacity }),
     );
   }
 
@@ -97,6 +108,10 @@ export class TenantRestore {
         await this.#tenant.releaseHistory();
       }
     });
+    if (this.#parts.keepsRevision !== true) {
+      await this.#tenant.revoke([LOSS_MARK.id]);
+      await this.#tenant.grant(new Map([[LOSS_MARK.id, LOSS_MARK.ttl]]));
+    }
     return await this.#tenant.revision();
   }
 

@@ -1,3 +1,4 @@
+import { type Loss, NEW_LOSS_MARK } from "../model/after-loss.ts";
 import {
   type Closure,
   closureOf,
@@ -16,6 +17,7 @@ import {
   type KeyspaceCommand,
   type KeyspaceFacts,
 } from "../model/keyspaces.ts";
+import { raisedRevision } from "../model/raised-revision.ts";
 import type { MirrorClock, KeyspacePort } from "./ports.ts";
 import { hasReason, Overtaken } from "./problems.ts";
 
@@ -43,6 +45,7 @@ export class KeyspaceWriter {
   #stored: Pick<Gate, "state" | "plan">;
   #attempt: number;
   #step: number;
+  #note: string;
   #isTolerated: ((gate: Gate) => boolean) | null = null;
 
   constructor(
@@ -55,6 +58,7 @@ export class KeyspaceWriter {
     this.#stored = { state: gate.state, plan: gate.plan };
     this.#attempt = gate.attempt;
     this.#step = progress.step;
+    this.#note = progress.note;
   }
 
   get attempt(): number {
@@ -83,12 +87,32 @@ export class KeyspaceWriter {
     const fields = { ...NO_CONTENTS, ...contents, note };
     const revision = await this.#send({ type: "copyToSpace", ...this.#place(), ...fields });
     this.#step += 1;
+    this.#note = note;
     return revision;
   }
 
   /** Ends a copy. The keyspace opens unless the owner keeps it closed. */
   async open(fields: Pick<OpenKeyspace, "revision" | "hidesHistory" | "plan">): Promise<number> {
     return await this.change(this.#withOwnersReasons({ state: "open", plan: fields.plan }), fields);
+  }
+
+  /** Like `open`, for a copy that may lack acknowledged writes. */
+  async openAfterLoss({ plan, ...loss }: Loss & Pick<OpenKeyspace, "plan">): Promise<number> {
+    return await this.changeAfterLoss(this.#withOwnersReasons({ state: "open", plan }), loss);
+  }
+
+  /** Like `change`, but also ends the leases, raises the revision and hides the history. */
+  async changeAfterLoss(closure: Closure, loss: Loss): Promise<number> {
+    if (this.#stored.state !== "target") {
+      // Only a copy entry can grant a lease while the clients are kept out.
+      await this.change(withReason(closureOf(this.#stored), "copying", true), {});
+    }
+    const revision = raisedRevision(loss);
+    // If the keyspace stays a target, no entry opens it, so the copy entry raises the revision.
+    const through = storedClosure(closure).state === "target" ? revision : 0;
+    // The note stays, so that an interrupted failover still finds the state of the copy.
+    await this.copy({ leases: NEW_LOSS_MARK, through }, this.#note);
+    return await this.change(closure, { revision, hidesHistory: true });
   }
 
   /** Gives the keyspace exactly this closure. */

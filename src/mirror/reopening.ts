@@ -1,11 +1,16 @@
 /** What `reopen` writes to a closed keyspace. Each function throws `Overtaken` on a conflict. */
-import { type ClosedReason, type Closure, closureOf, withReason } from "../model/closure.ts";
+import {
+  type ClosedReason,
+  type Closure,
+  closureOf,
+  isOwnersReason,
+  withReason,
+} from "../model/closure.ts";
 import type { KeyspaceFacts } from "../model/keyspaces.ts";
 import { entriesOf, groupsOf } from "./entries.ts";
 import { KeyspaceWriter, type KeyspaceWriterDependencies } from "./keyspace-writer.ts";
 import { noteOf } from "./plans.ts";
-import type { Target } from "./ports.ts";
-import { revisionAfterLoss } from "./requests.ts";
+import type { MirrorClock, Target } from "./ports.ts";
 
 export interface Reopened {
   readonly revision: number;
@@ -13,22 +18,26 @@ export interface Reopened {
   readonly reasons: readonly ClosedReason[];
 }
 
-/** Ends one reason for which the keyspace is closed, and keeps its keys as they are. */
+/**
+ * Ends one reason for which the keyspace is closed, and keeps its keys as they are. Unless only the
+ * owner has closed it, its clients may have written elsewhere, and those writes are now lost.
+ */
 export async function endReason(
   facts: KeyspaceFacts,
-  reason: ClosedReason,
-  dependencies: KeyspaceWriterDependencies,
+  { reason, keepsRevision }: { readonly reason: ClosedReason; readonly keepsRevision: boolean },
+  dependencies: KeyspaceWriterDependencies & { readonly clock: MirrorClock },
 ): Promise<Reopened> {
-  const left = withReason(closureOf(facts.gate), reason, false);
+  const ended = withReason(closureOf(facts.gate), reason, false);
+  // A fenced keyspace counts as copying only if this function was interrupted.
+  const left = reason === "fenced" ? withReason(ended, "copying", false) : ended;
+  // The mirror that once moved the keys here goes on guarding, unless its own copy is given up.
+  const closure = reason === "copying" ? { ...left, plan: "" } : left;
+  const writer = new KeyspaceWriter(facts, dependencies);
+  const highestKnown = Math.max(noteOf(facts)?.position ?? 0, facts.revision);
   const isCopy = reason === "copying" || reason === "incomplete";
-  const revision = await new KeyspaceWriter(facts, dependencies).change(
-    // The mirror that once moved the keys here goes on guarding, unless its own copy is given up.
-    reason === "copying" ? { ...left, plan: "" } : left,
-    {
-      revision: isCopy ? revisionAfterLoss(noteOf(facts)?.position ?? facts.revision) : 0,
-      hidesHistory: isCopy,
-    },
-  );
+  const revision = await (keepsRevision || isOwnersReason(reason)
+    ? writer.change(closure, { hidesHistory: isCopy })
+    : writer.changeAfterLoss(closure, { highestKnown, nowMs: dependencies.clock.now() }));
   return { revision, reasons: left.reasons };
 }
 

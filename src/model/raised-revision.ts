@@ -1,3 +1,5 @@
+import { COPIED_REVISION_MAX } from "./keyspaces.ts";
+
 /** More revisions than a lost cluster can have made after the last one that is known. */
 export const LOST_REVISIONS = 1_000_000_000;
 
@@ -27,5 +29,6 @@ export function raisedRevision({
   readonly nowMs: number;
 }): number {
   const floor = Math.floor((nowMs - FLOOR_START_MS) * FLOOR_REVISIONS_PER_MS);
-  return Math.max(highestKnown + LOST_REVISIONS, Math.min(floor, FLOOR_MAX));
+  const raised = Math.max(highestKnown + LOST_REVISIONS, Math.min(floor, FLOOR_MAX));
+  return Math.min(raised, COPIED_REVISION_MAX);
 }

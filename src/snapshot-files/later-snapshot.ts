@@ -1,11 +1,14 @@
 import { LaterRevisionStage } from "../state-machine/kv/snapshots/later-revision.ts";
 import { FORMAT_VERSION_COMPACTION } from "../model/format-versions.ts";
+import type { Loss } from "../model/after-loss.ts";
+import { LOST_REVISIONS, raisedRevision } from "../model/raised-revision.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**
  * Returns a snapshot with the same keys and values, whose current revision is higher by `later`
- * revisions. All history before that new revision is marked as compacted. A custom state
- * machine has no revisions in its rows, so only the index at which its log begins changes.
+ * revisions. All history before that new revision is marked as compacted, and the leases end. A
+ * custom state machine has no revisions in its rows, so only the index at which its log begins
+ * changes.
  */
 export function laterSnapshot(snapshot: Snapshot, { later }: { readonly later: number }): Snapshot {
   if (snapshot.custom !== undefined) {
@@ -22,4 +25,17 @@ export function laterSnapshot(snapshot: Snapshot, { later }: { readonly later: n
       return lost;
     },
   };
+}
+
+/**
+ * Returns the state with which a restored cluster begins, unless its owner keeps the revision.
+ * `before` is the revision that an earlier attempt has chosen, which is used again if it is enough.
+ */
+export function raisedSnapshot(saved: Snapshot, loss: Loss, before = 0): Snapshot {
+  const highestKnown = Math.max(loss.highestKnown, saved.revision);
+  const revision =
+    before >= highestKnown + LOST_REVISIONS ? before : raisedRevision({ ...loss, highestKnown });
+  // A snapshot of etcd can already be above the highest revision that the rule gives.
+  const later = revision > saved.revision ? revision - saved.revision : LOST_REVISIONS;
+  return { ...laterSnapshot(saved, { later }), raisedFrom: saved.revision };
 }

@@ -27,26 +27,6 @@ export async function stageWithAuth(
   return { notes, auth: storedAuth(store.view()) };
 }
 
-/**
- * Wraps a snapshot so that restoring it also warns about the operator-managed users (those of
- * RaftUser resources) that it brings back.
- */
-export function namingManagedUsers(snapshot: Snapshot): Snapshot {
-  return {
-    ...snapshot,
-    stageTo: async (stage) => {
-      const { notes, auth } = await stageWithAuth(snapshot, stage);
-      const names = [...auth.users].flatMap(([name, { managed }]) => (managed ? [name] : []));
-      return names.length === 0
-        ? notes
-        : [
-            ...notes,
-            `these managed users can log in to the restored cluster, even if they have no RaftUser or were deleted after the backup: ${someNames(names)}. To remove a user and keep its data, run raftctl user remove USER`,
-          ];
-    },
-  };
-}
-
 /** Wraps a snapshot so that restoring it also warns about the tenants that may be half restored. */
 export function namingClosedTenants(snapshot: Snapshot): Snapshot {
   if (snapshot.custom !== undefined) {

@@ -89,13 +89,13 @@ async function fillVolume(
 }
 
 /**
- * Returns the revision to which an earlier restore of `saved` into this folder was raised, or null.
+ * Returns the revision to which an earlier restore of `saved` into this folder was raised, or 0.
  * A Job that runs again must choose the same revision, or it would find a volume with other data.
  */
-export async function raisedBefore(dataDir: string, saved: Snapshot): Promise<number | null> {
+export async function raisedBefore(dataDir: string, saved: Snapshot): Promise<number> {
   const origin = await readOrigin(dataDir);
   const revision = Number(origin?.split(" ")[1]);
-  return origin === originOf({ ...saved, revision, raisedFrom: saved.revision }) ? revision : null;
+  return origin === originOf({ ...saved, revision, raisedFrom: saved.revision }) ? revision : 0;
 }
 
 async function readOrigin(path: string): Promise<string | null> {

@@ -12,6 +12,7 @@ import {
   TABLE_LATEST,
   TABLE_LEASE_KEYS,
 } from "../state-machine/kv/rows/layout.ts";
+import { isLossMark } from "../model/after-loss.ts";
 import type { Tenant } from "../model/caller.ts";
 import type { KeyValue } from "../model/key-value.ts";
 import { isBeingRestored } from "../model/restore-gate.ts";
@@ -158,9 +159,9 @@ async function withKeys<T>(
       ttl: machine.leases().get(stored)?.ttl ?? ENDED_LEASE_TTL,
     });
     const leases = new Map<LeaseId, number>();
-    for (const [id, { ttl, owner }] of machine.leases().entries()) {
-      if (tenant === null || owner === tenant.secret) {
-        leases.set(tenant === null ? id : tenantLeaseId(tenant, id), ttl);
+    for (const [id, lease] of machine.leases().entries()) {
+      if ((tenant === null || lease.owner === tenant.secret) && !isLossMark(id, lease)) {
+        leases.set(tenant === null ? id : tenantLeaseId(tenant, id), lease.ttl);
       }
     }
     async function* keys(): AsyncGenerator<TenantKey, void, void> {

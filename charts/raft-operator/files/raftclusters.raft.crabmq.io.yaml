@@ -1111,6 +1111,8 @@ spec:
                           message: "spec.bootstrap.restore must have both source and path, or neither"
                         - rule: "!has(self.toTime) || !has(self.toRevision)"
                           message: "spec.bootstrap.restore has both toTime and toRevision: name only one"
+                        - rule: "!has(self.keepRevision) || !self.keepRevision || !(has(self.raiseRevisionAbove) || has(self.bumpRevision))"
+                          message: "spec.bootstrap.restore.keepRevision cannot be combined with raiseRevisionAbove or bumpRevision"
                         - rule: "!has(self.toTime) || (has(self.path) && self.path.endsWith('/'))"
                           message: "spec.bootstrap.restore.toTime needs a path that ends with '/': the folder of a continuous backup"
                         - rule: "!has(self.timeline) || (has(self.path) && self.path.endsWith('/'))"
@@ -1154,14 +1156,17 @@ spec:
                           type: string
                           maxLength: 100
                           pattern: "^[0-9]+(-[0-9A-Za-z.]+)?$"
+                        keepRevision:
+                          description: Keeps the revision, the history and the leases of the backup. Set this only if no client has used the original since the backup, or if those clients never use the copy. Otherwise the restored cluster continues far above the backup and its earlier restores, so that clients read their data again, and their leases end.
+                          type: boolean
                         raiseRevisionAbove:
-                          description: The highest revision that clients may have seen, or 0 if you do not know it. The restored cluster continues far above this revision, the backup, and earlier restores of the same backup, and clients read their data again. This field overrides `bumpRevision`, except with an image that predates it, which adds `bumpRevision` or else a billion.
+                          description: The highest revision that clients may have seen, if you know one. The restored cluster continues far above this revision too. This field overrides `bumpRevision`.
                           type: integer
                           format: int64
                           minimum: 0
                           maximum: 280000000000000
                         bumpRevision:
-                          description: The number that is added to the revision of the restored cluster. It makes clients that have seen newer revisions than those in the snapshot read their data again.
+                          description: Raises the revision by exactly this number, instead of above all that clients can have seen. Two restores of one backup then use the same revisions.
                           type: integer
                           format: int64
                           minimum: 1

@@ -1,6 +1,7 @@
 import { randomInt } from "node:crypto";
 import type { etcdserverpb } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { LOSS_MARK } from "../../model/after-loss.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
 import type { ServedNode } from "../served-node.ts";
@@ -45,14 +46,15 @@ export interface LeaseGrantDependencies {
  * @throws RpcError if the TTL exceeds etcd's maximum, or if there is no memory for another lease.
  */
 export function checkLeaseGrant(
-  { ttl }: Pick<LeaseGrant, "ttl">,
+  { id, ttl }: LeaseGrant,
   { machine, leases }: LeaseGrantDependencies,
 ): void {
   if (ttl > TTL_MAX) {
     throw new RpcError(RPC_CODE.OUT_OF_RANGE, "etcdserver: too large lease TTL");
   }
   // The number of leases is limited, because every member loads all leases into memory at startup.
-  if (machine.leases().size + grantsOf(null, machine) >= leases.leasesMax) {
+  // A loss mark is exempt, so that the limit cannot stop a restore or a failover.
+  if (id !== LOSS_MARK.id && machine.leases().size + grantsOf(null, machine) >= leases.leasesMax) {
     throw new RpcError(
       RPC_CODE.RESOURCE_EXHAUSTED,
       `the memory of this node is enough for ${leases.leasesMax} leases, and that many exist: revoke some, let more keys share a lease, or give the nodes more memory`,
@@ -79,8 +81,9 @@ export async function grantLease(
   const translation = translationOf(call);
   const granting = GRANTING.get(machine) ?? new Map<number | null, number>();
   GRANTING.set(machine, granting);
-  checkLeaseGrant({ ttl }, dependencies);
-  if (translation.kind === "tenant") {
+  checkNotLossMark(translation.lease(wanted));
+  checkLeaseGrant({ id: wanted, ttl }, dependencies);
+  if (translation.kind === "tenant" && wanted !== LOSS_MARK.id) {
     checkShare(translation.tenant.secret, dependencies);
   }
   const id = wanted === 0 ? unusedId(machine.leases(), translation) : wanted;
@@ -109,6 +112,21 @@ export async function grantLease(
     return { ...granted, header };
   } finally {
     count(-1);
+  }
+}
+
+/**
+ * Refuses a client's use of the whole cluster's loss mark, which would end the leases of all other
+ * clients or revive them. A tenant may use its own mark, as a restore with its login does.
+ *
+ * @throws RpcError
+ */
+export function checkNotLossMark(storedId: LeaseId): void {
+  if (storedId === LOSS_MARK.id) {
+    throw new RpcError(
+      RPC_CODE.INVALID_ARGUMENT,
+      `the lease id ${storedId} is reserved for restores and failovers: use any other id`,
+    );
   }
 }
 

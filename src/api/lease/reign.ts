@@ -21,9 +21,9 @@ export interface LeaseQuestion {
 }
 
 /**
- * The remaining time of a lease in milliseconds. "unknown" means that the lease does not exist.
- * "ending" means that the caller must ask again, because a log entry that expires the lease or
- * moves its checkpoint is in flight.
+ * The remaining time of a lease in milliseconds. "unknown" means that the lease does not exist, or
+ * cannot be renewed any more. "ending" means that the caller must ask again, because a log entry
+ * that expires the lease or moves its checkpoint is in flight.
  */
 export type LeaseTime = number | "unknown" | "ending";
 
@@ -106,7 +106,7 @@ export class Reign {
   /** Restarts the timers of the leases whose renewal has arrived but is not confirmed yet. */
   postpone(questions: readonly LeaseQuestion[], nowMs: number): void {
     for (const { id, isRenewal } of questions) {
-      const timer = isRenewal ? this.#timers.get(id) : undefined;
+      const timer = isRenewal && this.#isRenewable(id) ? this.#timers.get(id) : undefined;
       if (timer !== undefined) {
         timer.expiresMs = Math.max(timer.expiresMs, nowMs + timer.ttlMs);
       }
@@ -115,7 +115,7 @@ export class Reign {
 
   answer({ id, isRenewal }: LeaseQuestion, nowMs: number): LeaseTime {
     const timer = this.#timerOf(id);
-    if (timer === null) {
+    if (timer === null || (isRenewal && !this.#isRenewable(id))) {
       return "unknown";
     }
     if (this.#ending.has(id)) {
@@ -146,7 +146,7 @@ export class Reign {
         break;
       }
       for (const timer of expired) {
-        if (closed?.hasLease(this.#leases.get(timer.id))) {
+        if (closed?.hasLease(this.#leases.get(timer.id)) || this.#leases.isMarkInUse(timer.id)) {
           timer.expiresMs = nowMs + Math.max(timer.ttlMs, CLOSED_MIN_MS);
           this.#queue.add(timer);
         } else {
@@ -166,6 +166,11 @@ export class Reign {
         this.checkpointer.add(timer);
       }
     }
+  }
+
+  #isRenewable(id: LeaseId): boolean {
+    const lease = this.#leases.get(id);
+    return lease !== null && !this.#leases.precedesLoss(lease);
   }
 
   #timerOf(id: LeaseId): LeaseTimer | null {

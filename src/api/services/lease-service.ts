@@ -2,12 +2,13 @@ import { LEASE } from "../../gen/methods.ts";
 import { etcdserverpb } from "../../gen/proto.js";
 import { type RpcContext, type RpcService, streamMethod, unaryMethod } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { isLossMark, LOSS_MARK } from "../../model/after-loss.ts";
 import { LEASE_NOT_FOUND } from "../../state-machine/kv/commands/etcd-errors.ts";
 import type { KvCommand, LeaseId } from "../../state-machine/kv/commands/operations.ts";
 import { type Clock, yieldToIo } from "../../utils/clock.ts";
 import { checkCaller, checkLeases, checkWrite } from "../auth/key-rights.ts";
 import { rowsOfRevocation } from "../kv/expected-rows.ts";
-import { grantLease } from "../lease/grant-lease.ts";
+import { checkNotLossMark, grantLease } from "../lease/grant-lease.ts";
 import { isLeaseKnown } from "../lease/known-lease.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
 import type { FairBudget } from "../../fairness/fair-budget.ts";
@@ -105,6 +106,7 @@ class LeaseService {
     context: RpcContext,
   ): Promise<etcdserverpb.LeaseRevokeResponse.$Shape> {
     const id = translationOf(context).lease(ID);
+    checkNotLossMark(id);
     if (!(await isLeaseKnown(id, context, runningKv(this.#dependencies.access)))) {
       checkOpen(context, runningKv(this.#dependencies.access).machine.auth.state, "unary");
       throw rejectionError("NOT_FOUND", LEASE_NOT_FOUND);
@@ -208,7 +210,9 @@ class LeaseService {
     await this.#reserve((rows ?? 0) * LISTED_LEASE_BYTES, context);
     if (translation.kind === "tenant") {
       const ids = [...(table.owned.get(translation.tenant.secret) ?? [])];
-      const leases = ids.map((id) => ({ ID: translation.lease(id) }));
+      const leases = ids
+        .map((id) => ({ ID: translation.lease(id) }))
+        .filter(({ ID }) => ID !== LOSS_MARK.id);
       return LeaseLeasesResponse.encode({ header: this.#header(), leases }).finish();
     }
     const chunks = [LeaseLeasesResponse.encode({ header: this.#header() }).finish()];
@@ -218,8 +222,10 @@ class LeaseService {
       chunks.push(LeaseLeasesResponse.encode({ leases }).finish());
       listed = [];
     };
-    for (const [id] of table.entries()) {
-      listed.push({ ID: id });
+    for (const [id, lease] of table.entries()) {
+      if (!isLossMark(id, lease)) {
+        listed.push({ ID: id });
+      }
       if (listed.length >= LISTED_AT_ONCE) {
         await encodeListed();
       }

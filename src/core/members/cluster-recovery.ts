@@ -40,12 +40,12 @@ export function whyNotRecoverable(storage: Storage): string | null {
  * Membership changes that are not applied yet are replaced by empty entries, because they could
  * bring back a lost member or remove this one.
  *
- * @param last is a command to append to the log, with the format version that it needs.
+ * @param last has the commands to append to the log, and the format version that they need.
  */
 export function planClusterRecovery(
   storage: Storage,
   clusterId: string,
-  last?: { readonly data: Uint8Array; readonly formatVersion: number },
+  last?: { readonly commands: readonly Uint8Array[]; readonly formatVersion: number },
 ): ClusterRecovery {
   const refusal = whyNotRecoverable(storage);
   const identity = storage.identity();
@@ -70,10 +70,11 @@ export function planClusterRecovery(
     }
   }
   const term = storage.initialState().hardState.term + 1;
-  const appended: Entry[] = [];
+  const appended = (last?.commands ?? []).map((data, at): Entry => {
+    const index = storage.lastIndex() + 1 + at;
+    return { type: "normal", term, index, data, context: EMPTY_BYTES };
+  });
   if (last !== undefined) {
-    const index = storage.lastIndex() + 1;
-    appended.push({ type: "normal", term, index, data: last.data, context: EMPTY_BYTES });
     // The only member of the new cluster is this one, so nobody else has to support the format.
     const formatVersion = Math.max(memberBook.formatVersion ?? 0, last.formatVersion);
     memberBook = { ...memberBook, formatVersion };

@@ -92,7 +92,6 @@ export async function checkEarlierBackups(
       destination,
       path: folderOf(destination, { ...metadata, clusterID: verdict.folder.clusterID }),
       encryption,
-      raiseRevisionAbove: 0,
     }
   );
 }

@@ -87,14 +87,12 @@ export class KubernetesRestores implements RestoreHost {
         ...(toTime === undefined ? {} : { toTime: plainTime(toTime) }),
         ...(timeline === undefined ? {} : { timeline }),
         ...(skipHashCheck === true ? { skipHashCheck } : {}),
+        ...(request.keepRevision === true ? { keepRevision: true } : { raiseRevisionAbove: above }),
       },
       inPlace: {
         name: jobOf(cluster, restore).name,
         ordinal: restore.ordinal,
-        args: [
-          `--in-place=${argumentOf(access)}`,
-          ...(request.keepRevision === true ? [] : [`--raise-revision-above=${above}`]),
-        ],
+        args: [`--in-place=${argumentOf(access)}`],
       },
     });
     await this.#objects.create(cluster, { kind: JOBS, manifest }, signal);

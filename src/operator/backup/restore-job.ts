@@ -3,6 +3,7 @@ import { claimName, DATA_VOLUME_NAME } from "../crd/names.ts";
 import { ownedMeta, type Manifest } from "../kubernetes-host/manifests/manifest.ts";
 import { buildPodTemplate, DATA_PATH } from "../kubernetes-host/manifests/pod-template.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import { KEEP_REVISION_VARIABLE } from "../crd/restore-variables.ts";
 import { quantityValue } from "../crd/schema.ts";
 import type { Resources } from "../raftctl-pods/pod-resources.ts";
 import { hashOf } from "../crd/template-hash.ts";
@@ -48,6 +49,7 @@ export interface RestoreSource {
   readonly timeline?: string;
   readonly bumpRevision?: number | undefined;
   readonly raiseRevisionAbove?: number;
+  readonly keepRevision?: true;
   readonly encryption?: Encryption;
   /**
    * True if the file to restore from is a plain copy of etcd's database file. Unlike a snapshot,
@@ -89,8 +91,7 @@ export function buildRestoreJob(
     toTime,
     toRevision,
     timeline,
-    raiseRevisionAbove: above,
-    bumpRevision,
+    keepRevision,
     skipHashCheck,
     encryption,
   } = source;
@@ -119,10 +120,7 @@ export function buildRestoreJob(
               ...(toTime === undefined ? [] : [`--to-time=${toTime}`]),
               ...(toRevision === undefined ? [] : [`--to-revision=${toRevision}`]),
               ...(timeline === undefined ? [] : [`--timeline=${timeline}`]),
-              ...(above === undefined ? [] : [`--raise-revision-above=${above}`]),
-              ...(bumpRevision === undefined || above !== undefined
-                ? []
-                : [`--bump-revision=${bumpRevision}`]),
+              ...revisionArguments(source),
               ...(skipHashCheck === true ? ["--skip-hash-check"] : []),
               ...(inPlace?.args ?? []),
             ],
@@ -135,7 +133,10 @@ export function buildRestoreJob(
                 ...(inPlace === undefined ? [] : [roomForMember(cluster)]),
               ],
             },
-            env: [{ name: "TMPDIR", value: SPOOL_PATH }],
+            env: [
+              { name: "TMPDIR", value: SPOOL_PATH },
+              ...(keepRevision === true ? [{ name: KEEP_REVISION_VARIABLE, value: "1" }] : []),
+            ],
             mounts: [
               { name: DATA_VOLUME_NAME, mountPath: DATA_PATH },
               { name: "spool", mountPath: SPOOL_PATH },
@@ -153,6 +154,17 @@ export function buildRestoreJob(
       },
     },
   };
+}
+
+/** The default is spelled out, because an image of 0.7.0 would otherwise keep the revision. */
+function revisionArguments(source: RestoreSource): readonly string[] {
+  const { keepRevision, raiseRevisionAbove: above, bumpRevision } = source;
+  if (keepRevision === true) {
+    return [];
+  }
+  return above === undefined && bumpRevision !== undefined
+    ? [`--bump-revision=${bumpRevision}`]
+    : [`--raise-revision-above=${above ?? 0}`];
 }
 
 /**

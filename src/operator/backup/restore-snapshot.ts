@@ -315,7 +315,7 @@ async function findSource(
 ): Promise<RestoreSource> {
   const { backupName, encryption, source, path, toTime, toRevision, bumpRevision, skipHashCheck } =
     spec.bootstrap?.restore ?? {};
-  const { timeline, raiseRevisionAbove } = spec.bootstrap?.restore ?? {};
+  const { timeline, raiseRevisionAbove, keepRevision } = spec.bootstrap?.restore ?? {};
   const wanted = {
     encryption,
     toRevision,
@@ -323,6 +323,7 @@ async function findSource(
     ...(toTime === undefined ? {} : { toTime: plainTime(toTime) }),
     ...(timeline === undefined ? {} : { timeline }),
     ...(raiseRevisionAbove === undefined ? {} : { raiseRevisionAbove }),
+    ...(keepRevision === true ? { keepRevision } : {}),
     ...(skipHashCheck === true ? { skipHashCheck } : {}),
   };
   if (source !== undefined && path !== undefined) {

@@ -12,7 +12,7 @@ import { assert } from "../../utils/assert.ts";
 import { writeDurably } from "../../utils/durable-file.ts";
 import { integerAt, parseJson, textAt } from "../../utils/json.ts";
 import type { Logger } from "../../utils/logger.ts";
-import type { RevisionRaise } from "./recovery-plan.ts";
+import type { Loss } from "../../model/after-loss.ts";
 import { mayExist } from "../../utils/missing-file.ts";
 
 /**
@@ -26,7 +26,7 @@ const RAISE_FILE = "raised-index";
 /** Notes the index at which a recovered cluster continues. Call it before `Storage.recover`. */
 export async function planIndexRaise(
   dataDir: string,
-  facts: { storage: Storage; recovery: ClusterRecovery; raise: RevisionRaise },
+  facts: { storage: Storage; recovery: ClusterRecovery; raise: Loss },
 ): Promise<void> {
   const { storage, recovery, raise } = facts;
   const from = storage.lastIndex();

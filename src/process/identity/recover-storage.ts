@@ -1,6 +1,7 @@
+import type { Loss } from "../../model/after-loss.ts";
 import type { Storage } from "../../storage/types.ts";
 import { planIndexRaise } from "./index-raise.ts";
-import { planRecovery, type RevisionRaise } from "./recovery-plan.ts";
+import { planRecovery } from "./recovery-plan.ts";
 
 /** The store of a process. Only a program that builds its own `RaftNode` may have a lesser one. */
 export type RecoverableStorage = Storage & Required<Pick<Storage, "recover">>;
@@ -15,7 +16,7 @@ export async function recoverStorage(
     readonly dataDir: string;
     readonly clusterId: string;
     readonly raised: RaisedNumber;
-    readonly raise: RevisionRaise | null;
+    readonly raise: Loss | null;
   },
 ): Promise<void> {
   const { dataDir, clusterId, raised, raise } = how;

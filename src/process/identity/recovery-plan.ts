@@ -1,13 +1,8 @@
 import { planClusterRecovery, unappliedEntries } from "../../core/members/cluster-recovery.ts";
+import { commandsAfterLoss, type Loss } from "../../model/after-loss.ts";
 import { CLUSTER } from "../../model/caller.ts";
 import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
-import {
-  COPIED_REVISION_MAX,
-  type Gate,
-  type KeyspaceCommand,
-  WHOLE_KEYSPACE,
-} from "../../model/keyspaces.ts";
-import { raisedRevision } from "../../model/raised-revision.ts";
+import { type Gate, type KeyspaceCommand, WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 import type { Entry } from "../../raft/index.ts";
 import { StateMachineError } from "../../state-machine/errors.ts";
 import { storedGate } from "../../state-machine/kv/auth/auth-rows.ts";
@@ -20,39 +15,26 @@ import { storedRevision } from "../../state-machine/kv/rows/stored-state.ts";
 import { decodeSessionEnvelope } from "../../state-machine/sessions/session-envelope.ts";
 import type { ClusterRecovery, Storage } from "../../storage/types.ts";
 
-/** What a recovery knows beyond the survivor's volume when it raises the revision. */
-export interface RevisionRaise {
-  readonly highestKnown: number;
-  /** The current time is given in milliseconds since 1970. */
-  readonly nowMs: number;
-}
-
 /**
  * Plans a quorum recovery. With `raise`, which is only for the key-value store, the log of the new
- * cluster ends with the entry that a mirror's failover uses: it raises the revision and tells old
- * watches to start over. That entry is written in the same batch as the new cluster id, so no crash
- * can separate the two. A cluster that a mirror has closed gets no such entry, which would open it.
+ * cluster ends with entries that end the leases, raise the revision and tell old watches to start
+ * over. They are written in the same batch as the new cluster id, so no crash can separate the two.
+ * A cluster that a mirror has closed gets no such entries, which would open it.
  */
 export function planRecovery(
   storage: Storage,
-  { clusterId, raise }: { readonly clusterId: string; readonly raise: RevisionRaise | null },
+  { clusterId, raise }: { readonly clusterId: string; readonly raise: Loss | null },
 ): ClusterRecovery {
   const end = raise === null ? null : openEndOfLog(storage);
   if (raise === null || end === null) {
     return planClusterRecovery(storage, clusterId);
   }
   const highestKnown = Math.max(raise.highestKnown, end.revision);
-  const command = encodeKvCommand({
-    type: "openSpace",
-    space: WHOLE_KEYSPACE,
-    attempt: end.attempt,
-    step: 0,
-    revision: Math.min(raisedRevision({ ...raise, highestKnown }), COPIED_REVISION_MAX),
-    hidesHistory: true,
-    plan: end.plan,
-  });
-  const data = encodeCalled(CLUSTER, command);
-  return planClusterRecovery(storage, clusterId, { data, formatVersion: FORMAT_VERSION_KEYSPACES });
+  const commands = commandsAfterLoss(end, { ...raise, highestKnown }).map((command) =>
+    encodeCalled(CLUSTER, encodeKvCommand(command)),
+  );
+  const formatVersion = FORMAT_VERSION_KEYSPACES;
+  return planClusterRecovery(storage, clusterId, { commands, formatVersion });
 }
 
 /** Returns true if a mirror has closed the whole cluster, or may have by the end of the log. */

@@ -18,6 +18,7 @@ import { eventKey } from "./etcd-keys.ts";
 import { etcdUserBuckets, lostInEtcd } from "./etcd-users.ts";
 import { keyspaceEntries } from "./exported-keyspace.ts";
 import { type ScratchRequest, type SortedState, withSortedState } from "../sorted-state.ts";
+import { isLossMark } from "../../model/after-loss.ts";
 
 /** The buckets that every etcd database has, and that an export leaves empty. */
 const EMPTY_BUCKETS = ["alarm", "cluster", "members", "members_removed"];
@@ -143,7 +144,8 @@ async function* entriesOf(
 function leaseEntries(view: KeyValueView): readonly BboltEntry[] {
   const table = new LeaseTable();
   table.load(view);
-  return Array.from(table.entries(), ([id, { ttl }]) => {
+  const leases = [...table.entries()].filter(([id, lease]) => !isLossMark(id, lease));
+  return Array.from(leases, ([id, { ttl }]) => {
     const key = Buffer.alloc(8);
     key.writeBigInt64BE(BigInt(id));
     const value = new ByteWriter().byte(0x08).int64(id).byte(0x10).varint(ttl).finish();

@@ -143,7 +143,10 @@ describe("the volume of a survivor", () => {
     const old = described(storage);
     await storage.close();
     const doomed = await open(path, point);
-    const plan = planClusterRecovery(doomed, "new", { data: bytes("raise"), formatVersion: 15 });
+    const plan = planClusterRecovery(doomed, "new", {
+      commands: [bytes("raise")],
+      formatVersion: 15,
+    });
     await expect(doomed.recover(plan)).rejects.toThrow(point);
     await doomed.close();
 

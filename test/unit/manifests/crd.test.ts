@@ -190,6 +190,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
       timeline: "x",
       bumpRevision: 1,
       raiseRevisionAbove: 1,
+      keepRevision: false,
       skipHashCheck: true,
     },
   },

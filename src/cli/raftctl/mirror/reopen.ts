@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { fencePlanOf, mirrorPlanOf, noteOf } from "../../../mirror/plans.ts";
 import { discardKeys, endReason } from "../../../mirror/reopening.ts";
 import { HEARTBEAT_MS } from "../../../mirror/target-log.ts";
-import { type ClosedReason, closureOf } from "../../../model/closure.ts";
+import { type ClosedReason, closureOf, isOwnersReason } from "../../../model/closure.ts";
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { closureText } from "../connect/closure-text.ts";
@@ -15,6 +15,9 @@ import type { GrpcStore } from "../../../mirror/adapters/grpc-store.ts";
 import { WALL_CLOCK, withKeyspace } from "./target-side.ts";
 import { undoCommand } from "./promotion-texts.ts";
 
+const AFTER_LOSS =
+  "The revision is raised and all leases end, so that clients read everything again. If no client has used another copy, you can avoid that with --keep-revision.";
+
 /** Runs `raftctl reopen`, which opens a closed cluster or tenant without a promotion. */
 export async function reopen(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, signal } = context;
@@ -22,6 +25,7 @@ export async function reopen(context: CommandContext): Promise<ExitCode> {
     const facts = await keyspace.describe();
     const name = facts.space === WHOLE_KEYSPACE ? "the cluster" : keyspace.link.side.tenant;
     const discards = command.flags.has("discard");
+    const keepsRevision = command.flags.has("keep-revision");
     const [reason, ...others] = closureOf(facts.gate).reasons;
     if (reason === undefined) {
       throw new CliError(`${name} is not closed, so nothing was changed`, EXIT_CODE.failure);
@@ -44,6 +48,9 @@ export async function reopen(context: CommandContext): Promise<ExitCode> {
         `WARNING: An interrupted promotion may have left ${plan.sourceText} fenced, and no later mirror will lift that fence. Run "${undoCommand(plan, context.invocation)}" for the source.`,
       );
     }
+    if (!discards && !keepsRevision && !isOwnersReason(reason)) {
+      terminal.note(AFTER_LOSS);
+    }
     const question =
       discards || others.length === 0 ? `Open ${name}?` : `End the reason "${reason}" for ${name}?`;
     if (!(await confirm(context, question))) {
@@ -55,7 +62,7 @@ export async function reopen(context: CommandContext): Promise<ExitCode> {
     const deleted = (count: number): void => progress(`deleted ${count} keys`);
     const { revision, reasons } = await (discards
       ? discardKeys(facts, { id: randomUUID(), deleted }, writing)
-      : endReason(facts, reason, writing));
+      : endReason(facts, { reason, keepsRevision }, writing));
     const left = discards ? 0 : keys;
     const isOpen = reasons.length === 0;
     const sentence = isOpen

@@ -1,10 +1,9 @@
-import { raisedRevision } from "../../../model/raised-revision.ts";
 import { restoreRequestOf } from "../../../operator/crd/restore.ts";
 import { recordedRevision } from "../../../operator/facts/passed-revision.ts";
 import { highestNumberOf, presentAccess } from "../../../operator/facts/restore-host.ts";
 import { StagedRestore } from "../../../operator/local-host/local-restores.ts";
 import { keyPrefixOf, userNameOf } from "../../../operator/users/raft-user.ts";
-import { laterSnapshot } from "../../../snapshot-files/later-snapshot.ts";
+import { raisedSnapshot } from "../../../snapshot-files/later-snapshot.ts";
 import { adminEndpoints, findCluster } from "../clusters/local-clusters.ts";
 import { checkLocalRoom } from "../clusters/local-room.ts";
 import { usage, withValue } from "../shell/command-line.ts";
@@ -45,15 +44,10 @@ export async function stageBackup(
     signal,
   });
   const nodes = answers.flatMap(({ status }) => (status?.state === "Assigned" ? [status] : []));
-  const highestKnown = Math.max(
-    saved.revision,
-    recordedRevision(cluster.resource),
-    ...nodes.map(highestNumberOf),
-  );
-  const later = raisedRevision({ highestKnown, nowMs: Date.now() }) - saved.revision;
+  const highestKnown = Math.max(recordedRevision(cluster.resource), ...nodes.map(highestNumberOf));
   const snapshot = command.flags.has("keep-revision")
     ? saved
-    : { ...laterSnapshot(saved, { later }), raisedFrom: saved.revision };
+    : raisedSnapshot(saved, { highestKnown, nowMs: Date.now() });
   const reporter = nodes.find(({ leading }) => leading) ?? nodes.find(({ auth }) => auth);
   const access = presentAccess(
     reporter?.auth?.mode ?? cluster.resource.spec.auth?.mode,

@@ -58,11 +58,11 @@ const ROWS = {
     placeholder: "N",
     // This covers many years of writes, and is still far below the highest possible revision.
     range: { min: 1, max: 10 ** 12, otherwise: 0 },
-    help: "raise the restored revision by N, so that clients that saw newer revisions reload",
+    help: "raise the revision by exactly N, instead of above all that clients can have seen",
   },
   "raise-revision-above": {
     placeholder: "N",
-    help: "continue far above revision N, the backup and its earlier restores, so that clients reload; N is the highest revision that you know, or 0 (default $RAFTCTL_RAISE_REVISION_ABOVE)",
+    help: "continue far above revision N too, if you know that clients have seen it (default $RAFTCTL_RAISE_REVISION_ABOVE)",
   },
   "in-place": {
     placeholder: "JSON",
@@ -281,7 +281,7 @@ const ROWS = {
   },
   discard: { help: "delete all keys of the cluster or tenant before reopening it" },
   "keep-revision": {
-    help: "do not raise the revision; the history stays readable, but clients that watch or cache keys must be restarted",
+    help: "keep the revision and the leases; the history stays readable, but clients that watch or cache keys must be restarted",
   },
   "users-from-backup": {
     help: "take the roles and the users without a RaftUser from the backup, including their old passwords",

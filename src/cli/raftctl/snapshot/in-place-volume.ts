@@ -18,6 +18,9 @@ import { asCliError } from "./snapshot-status.ts";
 const LIST_BYTES_MAX = 1150;
 const ORIGIN_CHARACTERS_MAX = 120;
 
+export const KEEPS_NO_INDEX =
+  "--keep-revision and keepRevision are only for the key-value store: a custom state machine would hand out the ids of lost commands again";
+
 /** Parses the value of `--in-place`. @throws CliError */
 export function parseAccess(text: string): PresentAccess {
   const found = parseJson(text);
@@ -118,9 +121,7 @@ async function restoreCustom(
 ): Promise<RestoreReport> {
   const { revision, raisedFrom } = order.snapshot;
   if (raisedFrom === undefined) {
-    throw usage(
-      "--keep-revision is only for the key-value store: a custom state machine would hand out the ids of lost commands again",
-    );
+    throw usage(KEEPS_NO_INDEX);
   }
   try {
     await restoreVolume(dataDir, order);

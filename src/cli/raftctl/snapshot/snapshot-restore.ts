@@ -1,10 +1,13 @@
 import { resolve } from "node:path";
 import { checkMembersCanRun } from "../shell/members-check.ts";
 import { COPIED_REVISION_MAX } from "../../../model/keyspaces.ts";
-import { LOST_REVISIONS, raisedRevision } from "../../../model/raised-revision.ts";
+import { LOST_REVISIONS } from "../../../model/raised-revision.ts";
 import { machineText } from "../../../model/saved-machine.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
-import { RAISE_REVISION_VARIABLE } from "../../../operator/crd/restore-variables.ts";
+import {
+  KEEP_REVISION_VARIABLE,
+  RAISE_REVISION_VARIABLE,
+} from "../../../operator/crd/restore-variables.ts";
 import { restoredFromClause } from "../../../operator/crd/restored-from.ts";
 import { mergeFile } from "../../../operator/local-host/apply-file.ts";
 import {
@@ -14,10 +17,11 @@ import {
   runLock,
 } from "../../../operator/local-host/local-host.ts";
 import { LocalStore } from "../../../operator/local-host/local-store.ts";
-import { laterSnapshot } from "../../../snapshot-files/later-snapshot.ts";
-import { namingManagedUsers } from "../../../snapshot-files/restored-users.ts";
+import { laterSnapshot, raisedSnapshot } from "../../../snapshot-files/later-snapshot.ts";
+import { lockingUsers, type SavedUsers } from "../../../snapshot-files/locked-users.ts";
 import { raisedBefore, restoreVolume } from "../../../snapshot-files/restored-volume.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
+import { someNames } from "../../../utils/some-names.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { integerIn, integerOption, usage } from "../shell/command-line.ts";
@@ -25,7 +29,7 @@ import { type CommandContext, hintLine } from "../shell/context.ts";
 import { namespaceOf, requireName, rootFolder } from "../clusters/local-clusters.ts";
 import { plainDocument } from "../local/local-prepare.ts";
 import { checkedModule, positionText } from "./custom-backups.ts";
-import { parseAccess, restoreInPlace } from "./in-place-volume.ts";
+import { KEEPS_NO_INDEX, parseAccess, restoreInPlace } from "./in-place-volume.ts";
 import { readState } from "./snapshot-source.ts";
 import { asCliError } from "./snapshot-status.ts";
 import { resultLine } from "../shell/result.ts";
@@ -37,6 +41,11 @@ interface ClusterPlace {
   readonly key: ClusterKey;
   readonly folder: string;
 }
+
+type RevisionChoice =
+  | { readonly kind: "keep" }
+  | { readonly kind: "bump"; readonly later: number }
+  | { readonly kind: "raise"; readonly above: number };
 
 /**
  * Runs `raftctl snapshot restore`, which fills the first volume of a new cluster from a backup.
@@ -50,8 +59,7 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
   if (dataDir !== undefined && name !== undefined) {
     throw usage("--data-dir is for one volume and NAME for a local cluster: give one of them");
   }
-  const later = integerOption(command, "bump-revision");
-  const above = revisionToExceed(context);
+  const choice = revisionChoice(context);
   const inPlace = command.values.get("in-place");
   const access = inPlace === undefined ? null : parseAccess(inPlace);
   if (access !== null && dataDir === undefined) {
@@ -67,14 +75,7 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
   await checkMembersCanRun();
   const saved = await readState(context, path);
   const module = await checkedModule(context, saved);
-  const bumped = later === 0 ? saved : laterSnapshot(saved, { later });
-  // Session ids are log indexes. If one were used again, a client of the old cluster could get
-  // another client's result instead of having its command applied.
-  const isRaisedByDefault = saved.stateMachine !== undefined && later === 0 && access === null;
-  const snapshot =
-    above === null && !isRaisedByDefault
-      ? bumped
-      : await raisedSnapshot(saved, { above: above ?? 0, dataDir });
+  const snapshot = await withRevision(saved, choice, dataDir);
   const { revision, stateMachine } = snapshot;
   const facts = { revision, stateMachine };
   if (dataDir === undefined) {
@@ -109,31 +110,45 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
   return EXIT_CODE.ok;
 }
 
-/** Returns the value of `--raise-revision-above` or of its variable, or null. @throws CliError */
-function revisionToExceed({ command, environment }: CommandContext): number | null {
+/** @throws CliError */
+function revisionChoice({ command, environment }: CommandContext): RevisionChoice {
   const option = "raise-revision-above";
-  if (command.values.has(option) && command.values.has("bump-revision")) {
-    throw usage("--bump-revision and --raise-revision-above both set the revision: give only one");
+  const given = (["keep-revision", "bump-revision", option] as const).filter(
+    (one) => command.values.has(one) || command.flags.has(one),
+  );
+  if (given.length > 1) {
+    throw usage(`--${given[0]} and --${given[1]} both set the revision: give only one`);
+  }
+  if (given[0] === "keep-revision" || (!given[0] && environment[KEEP_REVISION_VARIABLE] === "1")) {
+    return { kind: "keep" };
   }
   const text = command.values.get(option) ?? environment[RAISE_REVISION_VARIABLE];
-  const range = { min: 0, max: COPIED_REVISION_MAX - LOST_REVISIONS, otherwise: 0 };
-  return text === undefined
-    ? null
-    : integerIn({ ...command, values: new Map([[option, text]]) }, option, range);
+  if (text !== undefined) {
+    const range = { min: 0, max: COPIED_REVISION_MAX - LOST_REVISIONS, otherwise: 0 };
+    const values = new Map([[option, text]] as const);
+    return { kind: "raise", above: integerIn({ ...command, values }, option, range) };
+  }
+  if (given[0] === "bump-revision") {
+    return { kind: "bump", later: integerOption(command, "bump-revision") };
+  }
+  // The operator names the highest revision of a restore in place, unless that keeps the revision.
+  return command.values.has("in-place") ? { kind: "keep" } : { kind: "raise", above: 0 };
 }
 
-async function raisedSnapshot(
+/** @throws CliError */
+async function withRevision(
   saved: Snapshot,
-  { above, dataDir }: { readonly above: number; readonly dataDir: string | undefined },
+  choice: RevisionChoice,
+  dataDir: string | undefined,
 ): Promise<Snapshot> {
-  const highestKnown = Math.max(above, saved.revision);
-  const before = dataDir === undefined ? null : await raisedBefore(dataDir, saved);
-  const revision =
-    before !== null && before >= highestKnown + LOST_REVISIONS
-      ? before
-      : raisedRevision({ highestKnown, nowMs: Date.now() });
-  const raised = laterSnapshot(saved, { later: revision - saved.revision });
-  return { ...raised, raisedFrom: saved.revision };
+  if (choice.kind === "raise") {
+    const before = dataDir === undefined ? 0 : await raisedBefore(dataDir, saved);
+    return raisedSnapshot(saved, { highestKnown: choice.above, nowMs: Date.now() }, before);
+  }
+  if (choice.kind === "keep" && saved.stateMachine !== undefined) {
+    throw usage(KEEPS_NO_INDEX);
+  }
+  return choice.kind === "keep" ? saved : laterSnapshot(saved, choice);
 }
 
 /** The key-value store has its mode in its data, but a custom state machine has it in the spec. */
@@ -200,15 +215,21 @@ async function requireNone({ folder, key }: ClusterPlace): Promise<void> {
 
 /** @throws CliError */
 async function restore(
-  { terminal, signal }: Pick<CommandContext, "terminal" | "signal">,
+  { command, terminal, signal }: CommandContext,
   dataDir: string,
-  snapshot: Snapshot,
+  saved: Snapshot,
 ): Promise<void> {
+  const found = ({ managed }: SavedUsers): void => {
+    if (managed.length > 0) {
+      terminal.note(
+        `these managed users keep their keys, but are locked until their RaftUsers are applied: ${someNames(managed)}. Without an operator, restore with --users-from-backup to keep their old credentials`,
+      );
+    }
+  };
+  const keepsUsers = command.flags.has("users-from-backup") || saved.custom !== undefined;
+  const snapshot = keepsUsers ? saved : lockingUsers(saved, { mode: null, found });
   try {
-    for (const lost of await restoreVolume(dataDir, {
-      snapshot: namingManagedUsers(snapshot),
-      signal,
-    })) {
+    for (const lost of await restoreVolume(dataDir, { snapshot, signal })) {
       terminal.note(lost);
     }
   } catch (error) {

@@ -98,8 +98,10 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
     arguments: { min: 1, kinds: ["path", "cluster"] },
     options: [
       ...EARLIER,
+      "keep-revision",
       "raise-revision-above",
       "bump-revision",
+      "users-from-backup",
       "in-place",
       "state-machine",
       "data-dir",
@@ -115,10 +117,12 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
       "state-machine":
         "the module that the restored cluster runs, which is checked against the backup first",
       namespace: "the new cluster's namespace (default: default)",
+      "users-from-backup":
+        "for a cluster without an operator, keep the old credentials of the managed users instead of locking them",
     },
     summary: "create a new local cluster from a backup",
     details:
-      "FILE is a snapshot of raftctl or etcd, or a FOLDER/ of backups. NAME must not be in use, and the default is demo. Start the new cluster with local up. In Kubernetes, use spec.bootstrap.restore instead.",
+      "FILE is a snapshot of raftctl or etcd, or a FOLDER/ of backups. NAME must not be in use, and the default is demo. Start the new cluster with local up. It continues far above the revisions that clients have seen, and their leases end. In Kubernetes, use spec.bootstrap.restore instead.",
     examples: {
       "Restore a snapshot as the cluster back": "raftctl snapshot restore demo.snapshot back",
       "Restore the state at a certain time":

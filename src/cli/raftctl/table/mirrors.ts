@@ -72,7 +72,11 @@ export const MIRROR_COMMANDS: readonly CommandRow[] = forTask("Migrate and fail 
   {
     name: "reopen",
     ...NO_ARGUMENT,
-    options: ["discard", "tenant", "yes", ...CLIENT],
+    options: ["discard", "keep-revision", "tenant", "yes", ...CLIENT],
+    explains: {
+      "keep-revision":
+        "keep the revision and the leases; this is safe only if no client has used another copy",
+    },
     summary: "open a cluster or tenant that was left closed",
     details:
       "The mirror must be stopped first. If a tenant is closed for several reasons, each run ends the first one that tenant list shows.",

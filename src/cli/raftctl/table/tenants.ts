@@ -48,6 +48,7 @@ export const TENANT_COMMANDS: readonly CommandRow[] = forTask("Manage tenants an
     options: [
       "from-tenant",
       ...EARLIER,
+      "keep-revision",
       "cancel",
       "skip-hash-check",
       "data-dir",
@@ -58,6 +59,8 @@ export const TENANT_COMMANDS: readonly CommandRow[] = forTask("Manage tenants an
     ],
     explains: {
       "from-tenant": "the tenant to read from a cluster's backup (default: TENANT)",
+      "keep-revision":
+        "for a migration, keep the leases, and raise the revision no further than the backup's",
       cancel: "undo an unfinished restore; give no FILE then",
       timeout: TRANSFER_TIMEOUT,
     },

@@ -50,6 +50,7 @@ export async function tenantRestore(context: CommandContext): Promise<ExitCode> 
           members,
           snapshot,
           saved,
+          keepsRevision: command.flags.has("keep-revision"),
         }).run(),
       ),
     );

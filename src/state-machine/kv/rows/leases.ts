@@ -1,3 +1,4 @@
+import { isLossMark } from "../../../model/after-loss.ts";
 import type { KeyValueView } from "../../../model/key-value.ts";
 import { compareBytes } from "../../bytes.ts";
 import type { LeaseId } from "../commands/operations.ts";
@@ -36,6 +37,8 @@ export interface LeaseListener {
 export class LeaseTable {
   readonly #leases = new Map<LeaseId, Lease>();
   readonly #owned = new Map<number, Set<LeaseId>>();
+  /** The serial numbers of the loss marks, by their owners. The whole cluster's has no owner. */
+  readonly #marks = new Map<number | undefined, number>();
   readonly #listeners = new Set<LeaseListener>();
   readonly #checkpoints = new CheckpointTable();
   #lastNumber = 0;
@@ -74,6 +77,26 @@ export class LeaseTable {
     return this.#owned;
   }
 
+  /** Returns true if writes may have been lost since the grant, so the lease cannot be renewed. */
+  precedesLoss({ number, owner }: Lease): boolean {
+    return number < Math.max(this.#marks.get(undefined) ?? 0, this.#marks.get(owner) ?? 0);
+  }
+
+  /** Returns true for a loss mark that must stay, because an earlier lease still exists. */
+  isMarkInUse(id: LeaseId): boolean {
+    const mark = this.get(id);
+    if (mark === null || !isLossMark(id, mark)) {
+      return false;
+    }
+    const ids = mark.owner === undefined ? this.#leases.keys() : this.#owned.get(mark.owner);
+    for (const other of ids ?? []) {
+      if ((this.get(other) ?? mark).number < mark.number) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   observe(listener: LeaseListener): Disposable {
     this.#listeners.add(listener);
     return { [Symbol.dispose]: () => void this.#listeners.delete(listener) };
@@ -83,6 +106,7 @@ export class LeaseTable {
   load(view: KeyValueView): void {
     this.#leases.clear();
     this.#owned.clear();
+    this.#marks.clear();
     this.#longCount = 0;
     this.#checkpoints.load(view);
     const number = view.get(LEASE_NUMBER_KEY);
@@ -134,6 +158,9 @@ export class LeaseTable {
   #add(id: LeaseId, lease: Lease): void {
     this.#leases.set(id, lease);
     this.#longCount += isLongLease(lease) ? 1 : 0;
+    if (isLossMark(id, lease)) {
+      this.#marks.set(lease.owner, lease.number);
+    }
     if (lease.owner !== undefined) {
       this.#owned.set(lease.owner, (this.#owned.get(lease.owner) ?? new Set<LeaseId>()).add(id));
     }
@@ -144,6 +171,9 @@ export class LeaseTable {
     const owner = lease?.owner;
     this.#longCount -= lease !== undefined && isLongLease(lease) ? 1 : 0;
     this.#leases.delete(id);
+    if (lease !== undefined && this.#marks.get(owner) === lease.number) {
+      this.#marks.delete(owner);
+    }
     if (owner !== undefined) {
       const ids = this.#owned.get(owner);
       ids?.delete(id);

@@ -1,3 +1,4 @@
+import { LOSS_MARK } from "../../../model/after-loss.ts";
 import type { KeyValueWrite } from "../../../model/key-value.ts";
 import { compareBytes } from "../../bytes.ts";
 import type { StateStage } from "../../types.ts";
@@ -7,19 +8,23 @@ import {
   encodeCompaction,
   NO_COMPACTION,
 } from "../rows/compaction.ts";
-import { COMPACTION_KEY, REVISION_KEY } from "../rows/layout.ts";
+import { COMPACTION_KEY, LEASE_NUMBER_KEY, REVISION_KEY } from "../rows/layout.ts";
+import { decodeLeaseNumber, encodeLease, encodeLeaseNumber, leaseKey } from "../rows/lease-rows.ts";
 import { decodeRevision, encodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
+
+const LOSS_MARK_KEY = leaseKey(LOSS_MARK.id);
 
 /**
  * Wraps a `StateStage` (the destination of a backup's rows), so that the restored state continues
  * at a later revision, with all earlier revisions compacted. Clients may have seen newer revisions
  * than the backup has. They would wait for those, or mistake old keys for new ones. Instead they
- * get the error for a compacted revision, and read again.
+ * get the error for a compacted revision, and read again. Their leases end too.
  */
 export class LaterRevisionStage implements StateStage {
   readonly #stage: StateStage;
   #revision = FIRST_REVISION;
   #compaction: Compaction = NO_COMPACTION;
+  #leaseNumber = 0;
 
   constructor(stage: StateStage) {
     this.#stage = stage;
@@ -42,14 +47,23 @@ export class LaterRevisionStage implements StateStage {
     await this.#stage.write([
       { op: "put", key: REVISION_KEY, value: encodeRevision(revision) },
       { op: "put", key: COMPACTION_KEY, value: encodeCompaction(compaction) },
+      ...this.#leaseWrites(),
     ]);
   }
 
-  /**
-   * Returns true if `write` is the backup's row for the current revision or for the compaction, and
-   * remembers its value. These two rows are not restored as they are, but written with a raised
-   * revision at the end.
-   */
+  /** A store that has never had a lease gets no loss mark, because its format may lack leases. */
+  #leaseWrites(): readonly KeyValueWrite[] {
+    if (this.#leaseNumber === 0) {
+      return [];
+    }
+    const number = this.#leaseNumber + 1;
+    return [
+      { op: "put", key: LEASE_NUMBER_KEY, value: encodeLeaseNumber(number) },
+      { op: "put", key: LOSS_MARK_KEY, value: encodeLease({ number, ttl: LOSS_MARK.ttl }) },
+    ];
+  }
+
+  /** Returns true for a row of the backup that `finish` replaces, and remembers its value. */
   #holdBack(write: KeyValueWrite): boolean {
     if (write.op === "delete") {
       return false;
@@ -62,6 +76,10 @@ export class LaterRevisionStage implements StateStage {
       this.#compaction = decodeCompaction(write.value);
       return true;
     }
-    return false;
+    if (compareBytes(write.key, LEASE_NUMBER_KEY) === 0) {
+      this.#leaseNumber = decodeLeaseNumber(write.value);
+      return true;
+    }
+    return compareBytes(write.key, LOSS_MARK_KEY) === 0;
   }
 }

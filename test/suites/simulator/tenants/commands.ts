@@ -126,7 +126,7 @@ export async function reopen(world: TenantWorld, place: Place, discards: boolean
     if (reason !== "suspended" && mirrorPlanOf(facts.gate)?.stage.kind !== "fencing") {
       await (discards
         ? discardKeys(facts, { id: world.unique("discard"), deleted: () => undefined }, link)
-        : endReason(facts, reason, link));
+        : endReason(facts, { reason, keepsRevision: false }, link));
     }
   });
 }
