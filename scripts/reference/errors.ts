@@ -257,6 +257,13 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       retry: "Read the keys again, and start a new watch.",
     },
     {
+      text: "etcdserver: the events of revision … exceed … MiB: read the keys again, or watch with the option fragment",
+      code: "cancel_reason",
+      meaning:
+        "One revision is [too large for a response](../guarantees.md#a-very-large-revision-ends-a-watch). Most libraries report this as a compaction.",
+      retry: "Read the keys again, and start a new watch.",
+    },
+    {
       text: "etcdserver: watch_id must be an integer from -9007199254740991 to 9007199254740991",
       code: "cancel_reason",
       meaning: "The client chose an id outside this range.",

@@ -167,6 +167,7 @@ export const FULL_ONLY: readonly string[] = [
   "test/integration/server/full-collections.test.ts",
   "test/integration/server/gateway-differential.test.ts",
   "test/integration/server/hanging-disk.test.ts",
+  "test/integration/server/kube-apiserver-large-deletion.test.ts",
   "test/integration/server/node-process-clients.test.ts",
   "test/integration/server/old-cluster.test.ts",
   "test/integration/server/returning-members.test.ts",

@@ -54,11 +54,13 @@ export interface Arrival {
 /** A new event, with the encodings (with or without the previous value) that its watches need. */
 export type WantedArrival = Arrival & { readonly forms: EventForms };
 
-/** The result of a read whose next events have been removed by a compaction. */
+/** The result of a read whose next events have been compacted, or are too large to be sent. */
 export interface CompactedEvents {
   readonly kind: "compacted";
   /** The first revision whose events can still be read. */
   readonly firstRevision: number;
+  /** The explanation for the client, if the cause is not a compaction. */
+  readonly reason?: string;
 }
 
 export interface EventHistoryDependencies {

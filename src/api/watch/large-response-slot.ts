@@ -2,7 +2,7 @@ import { FairQueue } from "../../fairness/fair-queue.ts";
 import type { Party } from "../../fairness/party.ts";
 import { UNREAD_MS, type UnreadCall } from "../../grpc/unread-limit.ts";
 import type { Clock } from "../../utils/clock.ts";
-import type { ResponseEvents } from "./revision-parts.ts";
+import type { WatchOutcome } from "./whole-revision.ts";
 
 /** A stream's wait for the slot, and then its use of the slot. Disposing of it ends either. */
 export interface SlotClaim extends Disposable {
@@ -25,7 +25,7 @@ export class LargeResponseSlot {
   #isTaken = false;
   /** The call that has the slot, once its client's time is up. */
   #overdue: UnreadCall | null = null;
-  #last: { readonly key: string; readonly response: ResponseEvents } | null = null;
+  #last: { readonly key: string; readonly response: WatchOutcome } | null = null;
 
   constructor(clock: Pick<Clock, "after">) {
     this.#clock = clock;
@@ -67,12 +67,12 @@ export class LargeResponseSlot {
    * Keeps a response for the waiting streams. They usually watch the same keys, and each would
    * otherwise read the whole revision from the store. Equal keys must mean equal events.
    */
-  share(key: string, response: ResponseEvents): void {
+  share(key: string, response: WatchOutcome): void {
     this.#last = this.#waiters.size > 0 ? { key, response } : null;
   }
 
   /** Returns the shared response with this key. Any other is dropped, which frees its memory. */
-  takeShared(key: string): ResponseEvents | null {
+  takeShared(key: string): WatchOutcome | null {
     if (this.#last?.key !== key) {
       this.#last = null;
     }

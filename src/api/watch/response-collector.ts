@@ -1,10 +1,9 @@
 import type { KeyTranslation } from "../tenants/key-translation.ts";
 import { type EventBatch, type EventPosition, positionOf } from "./event-batch.ts";
-import type { CompactedEvents } from "./event-history.ts";
 import type { SlotClaim } from "./large-response-slot.ts";
-import { type ResponseEvents, RevisionParts } from "./revision-parts.ts";
 import { shownIn } from "./watch-event.ts";
 import type { Watch, WatchHub } from "./watch-hub.ts";
+import { type ResponseEvents, type WatchOutcome, WholeRevision } from "./whole-revision.ts";
 
 export interface ResponseCollectorDependencies {
   readonly hub: Pick<WatchHub, "read" | "gate" | "slot">;
@@ -20,10 +19,8 @@ export interface ResponseCollectorDependencies {
  */
 export class ResponseCollector {
   readonly #dependencies: ResponseCollectorDependencies;
-  #parts: RevisionParts | null = null;
+  #parts: WholeRevision | null = null;
   #claim: SlotClaim | null = null;
-  /** True if the client has received a part of the revision that is being read. */
-  #isSplit = false;
 
   constructor(dependencies: ResponseCollectorDependencies) {
     this.#dependencies = dependencies;
@@ -43,7 +40,7 @@ export class ResponseCollector {
    * Reads once, up to revision `through` at most, and advances the watch. Returns the events of the
    * next response as the client sees them, or null if they are not complete yet.
    */
-  read(watch: Watch, through: number): ResponseEvents | CompactedEvents | null {
+  read(watch: Watch, through: number): WatchOutcome | null {
     const { hub, translation } = this.#dependencies;
     const isCollecting = watch.isInFragments && !watch.isFragmented;
     if (this.#claim !== null && this.#parts === null) {
@@ -53,7 +50,7 @@ export class ResponseCollector {
       }
     }
     const last = isCollecting ? watch.next.revision : through;
-    const stored = hub.read(watch, last, this.#parts?.readBytesMax);
+    const stored = hub.read(watch, last);
     if (stored.kind === "compacted") {
       return stored;
     }
@@ -78,11 +75,10 @@ export class ResponseCollector {
   /** Drops what was collected, because its watch has ended. */
   clear(): void {
     this.#parts = null;
-    this.#isSplit = false;
     this.takeSlot()?.[Symbol.dispose]();
   }
 
-  #collect(watch: Watch, batch: EventBatch): ResponseEvents | null {
+  #collect(watch: Watch, batch: EventBatch): WatchOutcome | null {
     const { hub, wake } = this.#dependencies;
     if (this.#parts === null) {
       const [first] = batch.sources;
@@ -92,7 +88,7 @@ export class ResponseCollector {
       if (batch.isFragment && first.revision < batch.next.revision) {
         return this.#finish(watch, earlierRevisions(batch));
       }
-      this.#parts = new RevisionParts({ from: positionOf(first), isSplit: this.#isSplit });
+      this.#parts = new WholeRevision(positionOf(first));
     }
     const parts = this.#parts;
     const bytesBefore = parts.bytes;
@@ -106,9 +102,6 @@ export class ResponseCollector {
     if (this.#claim !== null || hub.gate.mayCollect(parts.bytes - bytesBefore)) {
       return null;
     }
-    if (parts.isSplit) {
-      return this.#finish(watch, parts.takePart());
-    }
     this.#claim = hub.slot.claim(watch.party, wake);
     if (this.isWaiting) {
       // Any number of streams may wait, so they keep no events and read them again later.
@@ -118,11 +111,12 @@ export class ResponseCollector {
     return null;
   }
 
-  #finish(watch: Watch, response: ResponseEvents): ResponseEvents {
+  #finish(watch: Watch, response: WatchOutcome): WatchOutcome {
     this.#parts = null;
-    this.#isSplit = response.isFragment;
-    watch.next = response.next;
-    watch.isInFragments = response.isFragment;
+    if ("events" in response) {
+      watch.next = response.next;
+      watch.isInFragments = false;
+    }
     return response;
   }
 

@@ -1,7 +1,7 @@
 import { etcdserverpb, mvccpb } from "../../gen/proto.js";
 import { fromByteString } from "../../state-machine/bytes.ts";
 import type { ChangeRecords, KeyChange } from "../../state-machine/kv/reading/changes.ts";
-import { decodeHead, decodeRecord, toKvRecord } from "../../state-machine/kv/rows/stored-record.ts";
+import { decodeRecord, toKvRecord } from "../../state-machine/kv/rows/stored-record.ts";
 import { toKeyValue } from "../kv/range-response.ts";
 import type { TenantTranslation } from "../tenants/key-translation.ts";
 
@@ -32,11 +32,6 @@ export class WatchEvent implements KeyChange {
   readonly sub: number;
   readonly kind: "put" | "delete";
   readonly key: string;
-  /**
-   * If this watch event is a deletion, the `mod_revision` that the key had before it was deleted.
-   * It is 0 until the event is encoded.
-   */
-  #removedRevision = 0;
   #plain: Uint8Array | null = null;
   #withPrevious: Uint8Array | null = null;
   /** How many of the watches that were matched to this event have yet to read it. */
@@ -75,16 +70,6 @@ export class WatchEvent implements KeyChange {
   }
 
   /**
-   * True if this event can safely be reported to a watch with a revision that is lower by one. That
-   * is done to the last event of a message that ends within a revision: a client that reconnects
-   * resumes after the revision of its last event, and so receives the whole split revision again.
-   * It is safe only for the deletion of a key that did not change in the previous revision.
-   */
-  get canBeBackdated(): boolean {
-    return this.kind === "delete" && this.#removedRevision < this.revision - 1;
-  }
-
-  /**
    * Returns an encoded WatchResponse with only this event, or null if `encode` must be called
    * first. The bytes are empty for a put that a deletion in the same transaction has undone, which
    * clients never see. Responses are built by concatenating these bytes, which protobuf decodes as
@@ -100,9 +85,6 @@ export class WatchEvent implements KeyChange {
    * which clients never see.
    */
   encode(records: ChangeRecords | null, { plain, withPrevious }: EventForms): void {
-    if (this.kind === "delete" && records !== null && records.previous !== null) {
-      this.#removedRevision = decodeHead(records.previous).modRevision;
-    }
     if (records === null) {
       this.#plain = NOTHING;
       this.#withPrevious = NOTHING;
@@ -118,20 +100,6 @@ export class WatchEvent implements KeyChange {
       }
     }
   }
-}
-
-/**
- * Returns a copy of an encoded watch event whose `mod_revision` is lower by one. This is done to
- * the last event of a message that ends within a revision, so that a client that reconnects
- * receives that whole revision again.
- */
-export function backdate(encoded: Uint8Array): Uint8Array {
-  const { events } = etcdserverpb.WatchResponse.decode(encoded);
-  const earlier = events.map(({ kv, ...event }) => ({
-    ...event,
-    kv: { ...kv, modRevision: (kv?.modRevision ?? 1) - 1 },
-  }));
-  return etcdserverpb.WatchResponse.encode({ events: earlier }).finish();
 }
 
 /** Returns a copy of an encoded watch event without the key's previous value (`prev_kv`). */

@@ -15,13 +15,18 @@ import {
 } from "./event-history.ts";
 import { LargeResponseSlot } from "./large-response-slot.ts";
 import { ProgressTicker } from "./progress-ticker.ts";
+import { MIB } from "../../utils/byte-units.ts";
 import { AFTER_ALL_KEYS, type KeyRange } from "../../utils/range-tree.ts";
-import { MESSAGE_BYTES_MAX } from "./revision-parts.ts";
 import type { EventForms, WatchEvent } from "./watch-event.ts";
 import { WatchIndex } from "./watch-index.ts";
 import { WatchMemory } from "./watch-memory.ts";
 
 export const PROGRESS_INTERVAL_MS = 10_000;
+/**
+ * The most bytes of events that fit, with a response's header, into the 4 MiB that gRPC clients
+ * accept by default. Only a single revision can make a response larger.
+ */
+const MESSAGE_BYTES_MAX = 4 * MIB - 128;
 
 /** The key range and options that a client has requested for one watch. */
 export interface WatchRequest {
@@ -31,7 +36,7 @@ export interface WatchRequest {
   readonly withPrevious: boolean;
   /**
    * Whether the client accepts a revision split into fragments. If not, all events of a revision
-   * come in one message, unless `RevisionParts` has to split them.
+   * come in one message, or the watch ends because they are too large.
    */
   readonly isFragmented: boolean;
 }
@@ -420,13 +425,9 @@ export class WatchHub implements ChangeListener {
 
   /**
    * Returns the next events of a watch, up to revision `through` at most, and advances the watch.
-   * If the watch did not ask for fragments, the events end at `bytesMax`, even within a revision.
+   * If the watch did not ask for fragments, the caller must join the reads of a large revision.
    */
-  read(
-    watch: Watch,
-    through: number,
-    bytesMax: number = MESSAGE_BYTES_MAX,
-  ): EventBatch | CompactedEvents {
+  read(watch: Watch, through: number): EventBatch | CompactedEvents {
     const end = Math.min(through, watch.last);
     if (this.#history === null || watch.next.revision > end) {
       return { kind: "events", events: [], sources: [], next: watch.next, isFragment: false };
@@ -441,7 +442,7 @@ export class WatchHub implements ChangeListener {
       withPrevious: watch.withPrevious,
       readsHeld: watch.readsHeld,
       bytesMax: this.gate.messageBytes(watch.party),
-      fragmentBytesMax: watch.isFragmented ? this.#options.fragmentBytesMax : bytesMax,
+      fragmentBytesMax: watch.isFragmented ? this.#options.fragmentBytesMax : MESSAGE_BYTES_MAX,
     });
     if (answer.kind === "events") {
       watch.next = answer.next;

@@ -8,13 +8,14 @@ import type { KeyTranslation } from "../tenants/key-translation.ts";
 import type { UserMeter } from "../tenants/user-meters.ts";
 import type { WatchRights } from "./watch-rights.ts";
 import type { PermitWait } from "./delivery-gate.ts";
+import type { CompactedEvents } from "./event-history.ts";
 import type { SlotClaim } from "./large-response-slot.ts";
 import { ResponseCollector } from "./response-collector.ts";
-import type { ResponseEvents } from "./revision-parts.ts";
 import type { WatchEncoder } from "./watch-encoder.ts";
 import { isPending, type Watch, type WatchHub } from "./watch-hub.ts";
 import type { WatchAccount } from "./watch-memory.ts";
 import { storedWatch, toWatchRequest } from "./watch-requests.ts";
+import type { ResponseEvents } from "./whole-revision.ts";
 
 const { WatchCancelRequest, WatchCreateRequest } = etcdserverpb;
 
@@ -317,7 +318,8 @@ export class WatchStream {
     );
     if (isCompacted) {
       this.#account?.free(watch.range);
-      this.#answer(this.#endCompacted(watch, Math.max(compactedRevision, historyFrom)), 0);
+      const firstRevision = Math.max(compactedRevision, historyFrom);
+      this.#answer(this.#endCompacted(watch, { firstRevision }), 0);
       return;
     }
     this.#watches.set(watch.id, watch);
@@ -468,7 +470,7 @@ export class WatchStream {
     }
     if (batch !== null && "firstRevision" in batch) {
       this.#remove(watch);
-      return this.#dependencies.encoder.answer(this.#endCompacted(watch, batch.firstRevision), 0);
+      return this.#dependencies.encoder.answer(this.#endCompacted(watch, batch), 0);
     }
     this.#divided = watch.isInFragments ? watch : null;
     this.#queueAgain(watch, through);
@@ -482,7 +484,7 @@ export class WatchStream {
     if (events.length === 0 && !isLastFragment) {
       return null;
     }
-    const revision = Math.max(resumableRevision(watch, batch), this.#caughtUpTo(watch));
+    const revision = Math.max(resumableRevision(batch), this.#caughtUpTo(watch));
     watch.isQuiet = false;
     watch.known = Math.max(watch.known, revision);
     return this.#dependencies.encoder.events(watch.id, { events, revision, isFragment });
@@ -527,19 +529,19 @@ export class WatchStream {
   }
 
   /**
-   * Records that a compaction has ended the watch, and returns the response that says so. As in
-   * etcd, the response has no `cancel_reason`, and its header has revision 0.
+   * Records that the watch has ended as compacted, and returns the response that says so. As in
+   * etcd, its header has revision 0, and a real compaction has no `cancel_reason`.
    */
   #endCompacted(
     { id }: Pick<StreamWatch, "id">,
-    compactRevision: number,
+    { firstRevision, reason = "" }: Omit<CompactedEvents, "kind">,
   ): etcdserverpb.WatchResponse.$Shape {
     this.#compacted.add(id);
     const [oldest] = this.#compacted;
     if (oldest !== undefined && this.#compacted.size > COMPACTED_MAX) {
       this.#compacted.delete(oldest);
     }
-    return { watchId: id, canceled: true, compactRevision };
+    return { watchId: id, canceled: true, compactRevision: firstRevision, cancelReason: reason };
   }
 
   #requestProgress(): void {
@@ -627,9 +629,9 @@ function createdRevision(first: number, current: number): number {
 
 /**
  * Returns the revision for a message's header. Clients resume after this revision when they
- * reconnect, so it must not be ahead of the events sent. A partly sent revision is reported only to
- * clients that asked for fragments, because only they know that more of it may come.
+ * reconnect, so it must not be ahead of the events sent. Only clients that asked for fragments get
+ * a part of a revision, and they know that more of it may come.
  */
-function resumableRevision(watch: Watch, { next, isFragment }: ResponseEvents): number {
-  return isFragment && watch.isFragmented ? next.revision : next.revision - 1;
+function resumableRevision({ next, isFragment }: ResponseEvents): number {
+  return isFragment ? next.revision : next.revision - 1;
 }

@@ -68,13 +68,7 @@ async function watchWithLimit(
 }
 
 /** Receives a whole revision, and returns the number of different keys in it. */
-async function countKeys(
-  client: WatchClient,
-  {
-    revision,
-    isFragmented = false,
-  }: { readonly revision: number; readonly isFragmented?: boolean },
-): Promise<number> {
+async function countKeys(client: WatchClient, revision: number): Promise<number> {
   const keys = new Set<string>();
   let count = 0;
   for (let isComplete = false; !isComplete; ) {
@@ -84,8 +78,7 @@ async function countKeys(
     }
     count += events.length;
     isComplete = !fragment;
-    const resumable = isComplete || isFragmented ? revision : revision - 1;
-    expect([header!.revision, events.at(-1)!.kv!.modRevision]).toEqual([resumable, resumable]);
+    expect([header!.revision, events.at(-1)!.kv!.modRevision]).toEqual([revision, revision]);
   }
   expect(count).toBe(keys.size);
   return count;
@@ -94,11 +87,10 @@ async function countKeys(
 /** Opens a watch without a receive limit, and resolves with its first response that has events. */
 async function firstEvents(
   node: NodeProbe,
-  startRevision: number,
-  watchId: number,
+  request: etcdserverpb.WatchCreateRequest.$Properties,
 ): Promise<{ readonly bytes: number; readonly events: number; readonly fragment: boolean }> {
   const stream = node.connect("client").request("/etcdserverpb.Watch/Watch");
-  const createRequest = { ...RANGE, startRevision, watchId, prevKv: true };
+  const createRequest = { ...RANGE, ...request };
   stream.write(framed(WatchRequest.encode({ createRequest }).finish()));
   let [chunks, length, wanted] = [[] as Buffer[], 0, 5];
   for await (const chunk of stream as AsyncIterable<Buffer>) {
@@ -123,17 +115,19 @@ function peakMib({ process: { pid } }: NodeProbe): number {
   return memoryMib(pid)?.peak ?? 0;
 }
 
-fullOnly?.it("delivers 500,000 deletions to clients with a receive limit of 4 MiB", async () => {
+fullOnly?.it("sends 500,000 deletions whole or in fragments, or ends the watch", async () => {
   const count = 500_000;
-  const node = await startWithKeys({ count, valueBytes: 0, limitMib: 512 });
-  const live = await watchWithLimit(node, {});
+  const node = await startWithKeys({ count, valueBytes: 0, limitMib: 256 });
+  const fragmented = await watchWithLimit(node, { fragment: true });
   const revision = await deleteAll(node);
-  // The events take 12 MB, and more than 20 MiB with the previous records.
-  const late = await watchWithLimit(node, { startRevision: revision, prevKv: true });
+  expect(await countKeys(fragmented, revision)).toBe(count);
 
-  const counts = [live, late].map((client) => countKeys(client, { revision }));
-  expect(await Promise.all(counts)).toEqual([count, count]);
-  expect(peakMib(node)).toBeLessThan(512);
+  // The events take 12 MB, and more than 20 MiB with the previous records.
+  const whole = await firstEvents(node, { startRevision: revision });
+  expect(whole).toMatchObject({ events: count, fragment: false });
+  const ended = await watchWithLimit(node, { startRevision: revision, prevKv: true });
+  expect(await ended.receive()).toMatchObject({ events: [], compactRevision: revision + 1 });
+  expect(peakMib(node)).toBeLessThan(256);
 });
 
 const WATCHERS = sized({ short: 8, full: 40 });
@@ -142,7 +136,9 @@ it(`sends 20 MiB in one response to each of ${WATCHERS} watchers, within its mem
   const keys = 14_000;
   const node = await startWithKeys({ count: keys, valueBytes: 1440, limitMib: 256 });
   const revision = 2 + keys / 500;
-  const watchers = Array.from({ length: WATCHERS }, (_, at) => firstEvents(node, revision, at));
+  const watchers = Array.from({ length: WATCHERS }, (_, watchId) =>
+    firstEvents(node, { startRevision: revision, watchId, prevKv: true }),
+  );
   expect(await deleteAll(node)).toBe(revision);
 
   for (const { bytes, ...response } of await Promise.all(watchers)) {
@@ -155,7 +151,7 @@ it(`sends 20 MiB in one response to each of ${WATCHERS} watchers, within its mem
   await expect(limited.receive()).rejects.toThrow(/larger than max/);
   const request = { startRevision: revision, prevKv: true, fragment: true };
   const fragmented = await watchWithLimit(node, request);
-  expect(await countKeys(fragmented, { revision, isFragmented: true })).toBe(keys);
+  expect(await countKeys(fragmented, revision)).toBe(keys);
 });
 
 it("sends a large revision as one line of the JSON gateway", async () => {

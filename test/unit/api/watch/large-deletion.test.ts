@@ -86,41 +86,23 @@ it("all deletions of a large range reach a watch as one revision, in fragments i
   expect(told.get(3)).toEqual([`${deleted + 2}:z`]);
 });
 
-it("a client that knows no fragments loses nothing where its stream breaks between them", async () => {
-  // There is no memory for parts that wait for others.
+it("a deletion of many small keys arrives whole, even beyond 4 MiB and without memory", async () => {
   const watch = await WatchDriver.create({ messagesBytesMax: 1000 });
   const { kv } = watch;
   // The first page of the deletion is small, and its last ten events take 5 MB.
   const large = "x".repeat(500_000);
   await kv.apply(...ALL_KEYS.map((key, at) => put(key, at < REVISION_CHANGES_MAX ? "" : large)));
   await kv.apply(put("other"));
-  let resumeAt = kv.machine.revision() + 1;
   const deleted = await deleteAll(watch);
   await kv.sweep();
 
-  const seen = new Set<string>();
-  const parts: number[] = [];
-  for (let responsesMax = 1; seen.size < KEYS; responsesMax += 1) {
-    const client = watch.open();
-    client.create({ key: "k", rangeEnd: "l", startRevision: resumeAt, prevKv: true });
-    await client.next();
-    for (let received = 0; received < responsesMax && seen.size < KEYS; received += 1) {
-      const { events, header, fragment } = (await client.receive())!;
-      // Others resume after the header's revision.
-      expect(header!.revision).toBe(fragment ? deleted - 1 : deleted);
-      parts.push(events.length);
-      for (const { kv: record } of events) {
-        seen.add(Buffer.from(record!.key!).toString());
-      }
-      // As jetcd does, and programs that keep the revision of the last event.
-      resumeAt = events.at(-1)!.kv!.modRevision! + 1;
-    }
-    await client.leave();
-  }
+  const client = watch.open();
+  client.create({ key: "k", rangeEnd: "l", startRevision: deleted, prevKv: true });
+  await client.next();
+  const { events, fragments } = await receiveWhole(client);
 
-  expect(parts.slice(0, 2)).toEqual([KEYS - 3, KEYS - 3]);
-  expect([...seen].toSorted()).toEqual(ALL_KEYS);
-  expect(resumeAt).toBe(deleted + 1);
+  expect(fragments).toBe(1);
+  expect(events.toSorted()).toEqual(ALL_KEYS.map((key) => `${deleted}:${key}`));
 });
 
 it.each(["range", "lease"])("deleting a large %s delays only overlapping watches", async (kind) => {

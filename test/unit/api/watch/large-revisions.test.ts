@@ -58,8 +58,9 @@ async function nextRevision(client: WatchClient): Promise<readonly string[]> {
   return summarize(await receiveParts(client));
 }
 
-function largestBytes(responses: readonly etcdserverpb.WatchResponse[]): number {
-  return Math.max(...responses.map((part) => etcdserverpb.WatchResponse.encode(part).len));
+/** The response that ends a watch whose events of this revision are too large. */
+function endedAt(revision: number): string {
+  return `0 r0 canceled compacted ${revision + 1} etcdserver: the events of revision ${revision} exceed 20 MiB: read the keys again, or watch with the option fragment`;
 }
 
 async function deleteLarge({ kv }: WatchDriver, count: number): Promise<void> {
@@ -93,61 +94,69 @@ it("sends a transaction of more than one page in one response, whatever the watc
     const late = await watching(watch, { ...request, startRevision: 4 });
     expect(await receiveAndLeave(late)).toEqual(expected[at]);
   }
-  // Without the last put, the watch sees a deletion whose first page is small.
-  const deletions = await receiveParts(
-    await watching(watch, { filters: [NOPUT], startRevision: 4 }),
-  );
-  expect(summarize(deletions)).toEqual(["r3: 4998 delete@4, 1 delete@3", "r4: 1 delete@4"]);
-  expect(largestBytes(deletions)).toBeLessThanOrEqual(4 * MIB);
+  const deletions = await watching(watch, { filters: [NOPUT], startRevision: 4 });
+  expect(await nextRevision(deletions)).toEqual(["r4: 5000 delete@4"]);
 });
 
-it.each([
-  { count: 20, expected: ["r23: 20 delete@23"] },
-  {
-    count: 21,
-    expected: [...Array<string>(5).fill("r23: 3 delete@24, 1 delete@23"), "r24: 1 delete@24"],
-  },
-])("splits a deletion of $count large values only beyond 20 MiB", async ({ count, expected }) => {
+it("sends a deletion of just under 20 MiB in one response", async () => {
   const watch = await WatchDriver.create();
-  await watch.kv.apply(...keys("a", count).map((key) => put(key, MEGABYTE)), put("small"));
-  await deleteLarge(watch, count);
+  await watch.kv.apply(...keys("a", 20).map((key) => put(key, MEGABYTE)), put("b", MEGABYTE));
+  await deleteLarge(watch, 20);
 
-  // The small revision before the deletion does not count towards its size.
-  const client = await watching(watch, { startRevision: count + 2 });
-  expect(await nextRevision(client)).toEqual([`r${count + 2}: 1 put@${count + 2}`]);
-  expect(await nextRevision(client)).toEqual(expected);
+  // The revision before the deletion does not count towards its size.
+  const client = await watching(watch, { startRevision: 22 });
+  expect(await nextRevision(client)).toEqual(["r22: 1 put@22"]);
+  expect(await nextRevision(client)).toEqual(["r23: 20 delete@23"]);
 });
 
-it("backdates only the deletions of unchanged keys in a transaction beyond 20 MiB", async () => {
+it("ends only the watches for which a deletion exceeds 20 MiB, after their earlier events", async () => {
   const watch = await WatchDriver.create();
-  await watch.kv.apply(put("old"), put("recent"));
-  const live = await watching(watch);
-  const puts = keys("a", 22).map((key) => put(key, MEGABYTE));
-  await watch.kv.done(
-    txn(
-      ...puts.slice(0, 6),
-      remove("old"),
-      ...puts.slice(6, 10),
-      remove("recent"),
-      ...puts.slice(10),
-    ),
-  );
+  await watch.kv.apply(...keys("a", 21).map((key) => put(key, MEGABYTE)), put("small", "1"));
+  await deleteLarge(watch, 21);
 
-  for (const client of [live, await watching(watch, { startRevision: 4 })]) {
-    const parts = await receiveParts(client);
-    expect(summarize(parts)).toEqual([
-      "r3: 4 put@4",
-      "r3: 2 put@4, 1 delete@3",
-      "r3: 4 put@4, 1 delete@4",
-      "r3: 4 put@4",
-      "r3: 4 put@4",
-      "r4: 4 put@4",
-    ]);
-    const names = parts.flatMap(({ events }) => events.map(({ kv }) => kv!.key!.join()));
-    expect(new Set(names).size).toBe(24);
-    client.requestProgress();
-    expect(await client.next()).toBe("-1 r4");
+  const client = await watching(watch, { startRevision: 23 });
+  client.create({ key: "small", watchId: 1 });
+  client.requestProgress();
+  expect(await client.take(4)).toEqual([
+    "1 r24 created",
+    "0 r23 | small=1@23",
+    endedAt(24),
+    "-1 r24",
+  ]);
+
+  // A client that resumes after its last event is told again, instead of missing the deletion.
+  expect(await (await watching(watch, { startRevision: 24 })).next()).toBe(endedAt(24));
+  const atCompactRevision = await watching(watch, { startRevision: 25 });
+  await watch.kv.done(put("small", "2"));
+  expect(await atCompactRevision.next()).toBe("0 r25 | small=2@25 was small=1@23");
+  expect(await client.next()).toBe("1 r25 | small=2@25");
+
+  for (const [request, count] of [
+    [{ prevKv: false }, 21],
+    [{ key: "a00001" }, 20],
+    [{ fragment: true }, 21],
+  ] as const) {
+    const other = await watching(watch, { rangeEnd: "b", startRevision: 24, ...request });
+    const events = (await receiveParts(other)).flatMap((part) => part.events);
+    expect(events.map(({ kv }) => kv!.modRevision)).toEqual(Array(count).fill(24));
+    await other.leave();
   }
+});
+
+it("ends live watches at a transaction beyond 20 MiB, which it reads once for all", async () => {
+  const watch = await WatchDriver.create({ messagesBytesMax: MIB, historyBytesMax: MIB });
+  const hub = watch.hubs.of(watch.kv.machine);
+  const after = await watching(watch, { key: "z", rangeEnd: "zz" });
+  const live = await Promise.all(Array.from({ length: 4 }, () => watching(watch)));
+  await watch.kv.done(txn(...keys("a", 22).map((key) => put(key, MEGABYTE))));
+
+  expect(await Promise.all(live.map((client) => client.next()))).toEqual(Array(4).fill(endedAt(2)));
+  const rowsOfAll = hub.rowsRead;
+  expect(await (await watching(watch, { startRevision: 2 })).next()).toBe(endedAt(2));
+  expect(rowsOfAll).toBeLessThan(2 * (hub.rowsRead - rowsOfAll));
+  // The ended watches have given back the slot for large responses.
+  await watch.kv.done(txn(...keys("z", 5).map((key) => put(key, MEGABYTE))));
+  expect(await nextRevision(after)).toEqual(["r3: 5 put@3"]);
 });
 
 describe("a revision that exceeds the memory for undelivered events", () => {
