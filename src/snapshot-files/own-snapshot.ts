@@ -26,7 +26,7 @@ export interface OwnSnapshot extends Snapshot {
 export async function openOwnSnapshot({ name, read }: SnapshotSource): Promise<OwnSnapshot> {
   const stream = await readSnapshotStream(name, read());
   const checked = await checkToEnd(stream);
-  const { clusterId, stateMachine: machine } = stream.header;
+  const { clusterId, replacedClusterIds, stateMachine: machine } = stream.header;
   const withChunks: CustomState["withChunks"] = async (use) => {
     const again = await readSnapshotStream(name, read());
     try {
@@ -38,6 +38,7 @@ export async function openOwnSnapshot({ name, read }: SnapshotSource): Promise<O
   return {
     ...factsOf(stream.header, checked),
     clusterId,
+    replacedClusterIds,
     ...(machine === undefined ? {} : { custom: { machine, withChunks } }),
     stageTo: async (stage) => {
       if (machine !== undefined) {
@@ -52,7 +53,7 @@ export async function openOwnSnapshot({ name, read }: SnapshotSource): Promise<O
 }
 
 export function factsOf(header: SnapshotHeader, checked: CheckedBytes): SnapshotFacts {
-  const { program, clusterId, ...facts } = header;
+  const { program, clusterId, replacedClusterIds: _replaced, ...facts } = header;
   const { tenant } = facts;
   const owner = tenant === undefined ? `cluster ${clusterId}` : `tenant ${tenant}`;
   return { ...facts, ...checked, origin: `${owner}, written by release ${program}` };

@@ -7,6 +7,7 @@ import {
 import { FORMAT_VERSIONS } from "../model/format-versions.ts";
 import { parseSavedMachine } from "../model/saved-machine.ts";
 import { ConfigurationError } from "../process/process-outcome.ts";
+import { listAt } from "../utils/json.ts";
 
 export interface SnapshotHeader extends SnapshotFileHeader {
   /** The name of the tenant, if the file holds the keys of only one tenant. */
@@ -56,6 +57,9 @@ function parseHeader(json: string): SnapshotHeader | null {
   const [program, clusterId] = [field("program"), field("clusterId")];
   const [formatVersion, revision] = [field("formatVersion"), field("revision")];
   const tenant = field("tenant");
+  const replacedClusterIds = listAt(parsed, "replacedClusterIds")
+    .map(Number)
+    .filter((id) => Number.isSafeInteger(id) && id >= 0);
   const stateMachine = parseSavedMachine(field("stateMachine"));
   return typeof program === "string" &&
     typeof clusterId === "string" &&
@@ -67,6 +71,7 @@ function parseHeader(json: string): SnapshotHeader | null {
         formatVersion,
         revision,
         ...(typeof tenant === "string" ? { tenant } : {}),
+        ...(replacedClusterIds.length > 0 && { replacedClusterIds }),
         ...(stateMachine === null ? {} : { stateMachine }),
       }
     : null;

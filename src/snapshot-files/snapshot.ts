@@ -33,6 +33,8 @@ export interface Snapshot extends SnapshotFacts {
   readonly hasTenants?: boolean;
   /** The id of the saved cluster. It is absent for a file of etcd, and empty for a tenant's. */
   readonly clusterId?: string;
+  /** The clusters that the saved one had replaced, by their ids in etcd's headers. */
+  readonly replacedClusterIds?: readonly number[] | undefined;
   /** When the cluster had this state, if the names in a backup folder tell that. */
   readonly savedAtMs?: number;
   /** When the file was last written, if `savedAtMs` is not known. */

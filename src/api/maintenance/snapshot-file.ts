@@ -31,6 +31,8 @@ export const SNAPSHOT_FILE_FORMAT = 1;
 export const SNAPSHOT_FILE_FORMAT_CUSTOM = 2;
 export const SNAPSHOT_CHUNK_BYTES: number = 64 * 1024;
 
+export const REPLACED_CLUSTERS_MAX = 8;
+
 export interface SnapshotFileHeader {
   /** The version of the program that wrote the file. */
   readonly program: string;
@@ -39,6 +41,11 @@ export interface SnapshotFileHeader {
    */
   readonly formatVersion: number;
   readonly clusterId: string;
+  /**
+   * The clusters that the saved one has replaced, by their ids in etcd's headers. The state does
+   * not record a quorum recovery. The header has room for `REPLACED_CLUSTERS_MAX` ids.
+   */
+  readonly replacedClusterIds?: readonly number[];
   /** The revision of the key-value store, or the log index of a custom state machine. */
   readonly revision: number;
   /** It is absent for the key-value store. */

@@ -6,6 +6,7 @@ import { storedGate } from "../../state-machine/kv/auth/auth-rows.ts";
 import { userOfTenant } from "../../state-machine/kv/auth/managed-users.ts";
 import { identityOf } from "../../state-machine/kv/auth/tenants.ts";
 import { OUTDATED_ENTRY } from "../../state-machine/kv/commands/keyspace-commands.ts";
+import { ANCESTORS_KEY, decodeAncestors } from "../../state-machine/kv/rows/ancestor-row.ts";
 import { storedProgress } from "../../state-machine/kv/rows/keyspace-rows.ts";
 import { checkRoot } from "../auth/key-rights.ts";
 import { checkLeaseGrant } from "../lease/grant-lease.ts";
@@ -87,6 +88,7 @@ async function describe(
   const user = userOfTenant(auth.users, keyspace);
   const { clusterId } = node.status();
   const { spareBytes, earlierClusterIds = [], tls } = environment.control.status();
+  const replaced = earlierClusterIds.filter((id) => id !== clusterId).map(etcdClusterId);
   return {
     // The gate in memory may be ahead of the stored progress, so both are read from one view.
     ...machine.readRows(({ past, revision }) => {
@@ -95,12 +97,12 @@ async function describe(
         revision,
         gate: storedGate(view, keyspace),
         progress: storedProgress(view, keyspace),
+        earlierClusterIds: [...new Set([...decodeAncestors(view.get(ANCESTORS_KEY)), ...replaced])],
       };
     }),
     space: keyspace,
     identity: identityOf(auth, keyspace),
     clusterId: etcdClusterId(clusterId),
-    earlierClusterIds: earlierClusterIds.filter((id) => id !== clusterId).map(etcdClusterId),
     isClusterClosed: auth.gateOf(WHOLE_KEYSPACE).state !== "open",
     isSupported: true,
     authMode: auth.mode,

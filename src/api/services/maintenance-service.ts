@@ -18,7 +18,11 @@ import { ETCD_3_7 } from "../etcd-version.ts";
 import { alarmText, shortMembers, toAlarm } from "../maintenance/alarms.ts";
 import { answerDowngrade } from "../maintenance/downgrade.ts";
 import { tellTimeIfAsked } from "../maintenance/tell-time.ts";
-import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "../maintenance/snapshot-file.ts";
+import {
+  REPLACED_CLUSTERS_MAX,
+  SNAPSHOT_CHUNK_BYTES,
+  snapshotFile,
+} from "../maintenance/snapshot-file.ts";
 import { SnapshotReaders } from "../maintenance/snapshot-readers.ts";
 import { SerialReads } from "../maintenance/serial-reads.ts";
 import {
@@ -30,7 +34,7 @@ import {
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import type { ProcessControl } from "../process-control.ts";
 import { readsHeldAt } from "../holds/held-history.ts";
-import { ResponseHeaders } from "../response-header.ts";
+import { etcdClusterId, ResponseHeaders } from "../response-header.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
 import { RESTORE_FACTS_TRAILER, restoreFactsFor } from "../tenants/restore-facts.ts";
@@ -292,16 +296,19 @@ class MaintenanceService {
       await yieldToIo();
     }
     const { clusterId, formats } = node.status();
+    const { diskBytes: expectedBytes, earlierClusterIds = [] } =
+      this.#dependencies.control.status();
+    const replacedClusterIds = earlierClusterIds.slice(-REPLACED_CLUSTERS_MAX).map(etcdClusterId);
     const pieces = snapshotFile(
       {
         program: this.#version,
         formatVersion: formats.used,
         clusterId,
         revision,
+        ...(replacedClusterIds.length > 0 && { replacedClusterIds }),
       },
       chunks,
     );
-    const expectedBytes = this.#dependencies.control.status().diskBytes;
     let sentBytes = 0;
     // One chunk of the snapshot is held back, because only the last response may say that no bytes
     // remain.
