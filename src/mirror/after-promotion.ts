@@ -61,13 +61,12 @@ export class AfterPromotion {
     }
     try {
       const source = await connectSource(signal);
-      if (succeeds(source, plan)) {
+      // The source's address may lead to the target by now, which may stem from its backup.
+      const isTarget = source.id.clusterId === facts.clusterId && source.id.space === facts.space;
+      if (succeeds(source, plan) && !isTarget) {
         await this.#watch(source, { fences: isHome || (isRecorded && hasMovedOn(facts, source)) });
       } else if (isHome) {
-        // A primary that was created again from a backup knows no earlier id. Its clients may be
-        // writing, but it must not be fenced, because it could as well be an unrelated cluster.
-        board.isSourceWritten =
-          stage.mode === "sourceIsGone" && source.id.clusterId !== facts.clusterId;
+        board.isSourceWritten = false;
         await this.#showBoth("the source's endpoints lead to another cluster");
       } else {
         await this.#show(ENDED);
@@ -124,14 +123,19 @@ export class AfterPromotion {
   }
 }
 
-/** Returns true for the plan's source, even if it was recovered or restored in place since. */
+/**
+ * Returns true for the plan's source, even if it was recovered or restored since. The backup may be
+ * from before the source's own restore. But a cluster of which the source is a copy never counts.
+ */
 export function succeeds(
   { id, earlierClusterIds = [] }: Source,
-  plan: Pick<MirrorPlan, "source">,
+  { source, sourceAncestors = [] }: Pick<MirrorPlan, "source" | "sourceAncestors">,
 ): boolean {
-  return [id.clusterId, ...earlierClusterIds].some((clusterId) =>
-    isDeepStrictEqual({ ...id, clusterId }, plan.source),
-  );
+  const isRelated =
+    [id.clusterId, ...earlierClusterIds].includes(source.clusterId) ||
+    (!sourceAncestors.includes(id.clusterId) &&
+      earlierClusterIds.some((clusterId) => sourceAncestors.includes(clusterId)));
+  return isRelated && id.space === source.space && id.prefix === source.prefix;
 }
 
 /** Returns true if the target's clients have gone to a third place, and not back to the source. */

@@ -10,6 +10,9 @@ import { MirrorProblem } from "./problems.ts";
 import { isStricterMode } from "./stricter-target.ts";
 import { isTenantRow } from "../state-machine/kv/auth/auth-rows.ts";
 
+/** Only the latest ids go into the plan, which has to fit into the smallest request. */
+const ANCESTORS_MAX = 16;
+
 export interface Claim {
   readonly plan: MirrorPlan;
   readonly copiesUsers: boolean;
@@ -69,6 +72,7 @@ export async function claimTarget(parts: ClaimParts): Promise<Claim> {
     mark: parts.newMark,
     ...described,
     sourceIdentity: ofSource?.identity,
+    sourceAncestors: (source.earlierClusterIds ?? []).slice(-ANCESTORS_MAX),
     sourceAttempt: ofSource?.gate.attempt ?? 0,
     wasOpen: found?.wasOpen ?? facts.gate.state === "open",
     hasFenced: false,

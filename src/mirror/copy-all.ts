@@ -109,7 +109,9 @@ async function writeDifferences(
     const formerPosition = copiedRevision(log.note);
     await log.write({}, { position: null, formerPosition, isComplete: false });
   }
-  await alignUsers(run, { from: position, through: position });
+  // A failover may bring the earlier keys back, so the gates of the tenants must fit those too.
+  const from = log.note.lastComplete?.position ?? position;
+  await alignUsers(run, { from, through: position });
   const leases = new LeaseCopies(run);
   let done = 0;
   for (const { changes, part } of entriesOf(sorted, facts.requestBytesMax)) {
@@ -121,13 +123,14 @@ async function writeDifferences(
     observer.copied(storedBytesOf(changes, facts));
     await later.collectIfDue();
   }
-  // A new object does not read the leases of all copied keys a second time.
-  await new LeaseCopies(run).align({ rereads: false });
   await log.write(facts.space === WHOLE_KEYSPACE ? { through: position, compacts: true } : {}, {
     position,
     isComplete: true,
     caughtUpAtMs,
   });
+  // A new object does not read the leases of all copied keys a second time.
+  await new LeaseCopies(run).align({ rereads: false });
+  await alignUsers(run);
   observer.event(`copied ${total} changes, up to revision ${position}`);
 }
 

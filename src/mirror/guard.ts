@@ -1,5 +1,6 @@
 import { closureOf, isClosedFor } from "../model/closure.ts";
 import { type CopiedChange, type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
+import { LOST_REVISIONS } from "../model/raised-revision.ts";
 import { differences } from "./differences.ts";
 import { describeGate, fenceOf } from "./fences.ts";
 import { isInHistory } from "./forks.ts";
@@ -7,7 +8,6 @@ import { compareIdentity, lastMirrorPlanOf, type MirrorPlan, type Promoted } fro
 import type { MirrorClock, Source, SourceWatch, Target } from "./ports.ts";
 import { hasReason } from "./problems.ts";
 import { RenewedLeases } from "./renewed-leases.ts";
-import { revisionAfterLoss } from "./requests.ts";
 
 /** The reasons for which a guard leaves its source alone. */
 type Exemption = "restoring" | "superseded" | "exported" | "otherTenant" | "unknownTenant";
@@ -155,9 +155,9 @@ export class Guard implements Disposable {
 
   /** Returns true if the source is an etcd that was restored from an export of the open target. */
   async #isExport(): Promise<boolean> {
-    const { mode, position, earlierExport } = this.#promoted;
+    const { mode, position, openedAt, earlierExport } = this.#promoted;
     const exported = (await this.#source.etcd?.exportedRevision()) ?? null;
-    const opened = mode === "sourceIsGone" ? revisionAfterLoss(position) : position;
+    const opened = openedAt ?? position + (mode === "sourceIsGone" ? LOST_REVISIONS : 0);
     return exported !== null && exported >= opened && exported !== earlierExport;
   }
 

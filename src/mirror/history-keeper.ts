@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isClosedFor } from "../model/closure.ts";
 import { HOLD_RENEWAL_MS } from "../model/history-holds.ts";
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
+import { lastCompleteOf } from "../model/last-complete-copy.ts";
 import { onAbort } from "../utils/on-abort.ts";
 import type { MirrorStatus } from "./mirror-status.ts";
 import { lastMirrorPlanOf, noteOf } from "./plans.ts";
@@ -180,7 +181,8 @@ export class HistoryKeeper {
     }
     // Shifted revisions are higher at the target, whose last revision may still be incomplete.
     const shift = facts.progress.isShifted ? Math.max(0, facts.revision - 1 - position) : 0;
-    await port.compactTarget(Math.min(readable + shift, facts.revision));
+    const complete = lastCompleteOf(facts.progress)?.revision ?? facts.revision;
+    await port.compactTarget(Math.min(readable + shift, complete));
     this.#followed = { mark, revision: readable };
   }
 }

@@ -37,6 +37,8 @@ export class LeaseCopies {
    * Grants the missing leases and removes the ended ones. A lease may have been granted again with
    * the same id, so those that got keys are read again, and with `rereads` all others too. Returns
    * false if a listed lease could not be read.
+   *
+   * Leases have no history, so an incomplete copy keeps them for the keys of its last complete one.
    */
   async align({ rereads }: { readonly rereads: boolean }): Promise<boolean> {
     const { source, target, log, facts } = this.#run;
@@ -50,7 +52,8 @@ export class LeaseCopies {
     const missing = [...wanted].filter((id) => rereads || !present.has(id) || this.#used.has(id));
     this.#used.clear();
     const granted = await this.#read(missing);
-    const ended = [...present].flatMap((id) => (wanted.has(id) ? [] : [{ id, ttl: 0, owner: 0 }]));
+    const removable = log.note.isComplete ? [...present] : [];
+    const ended = removable.flatMap((id) => (wanted.has(id) ? [] : [{ id, ttl: 0, owner: 0 }]));
     for (const leases of groupsOf([...ended, ...granted], { ...facts, sizeOf: () => 0 })) {
       await log.write({ leases });
     }

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { NO_LOSS_MARK } from "../model/after-loss.ts";
 import { closureOf, isClosedFor } from "../model/closure.ts";
 import { type KeyspaceFacts, WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { onAbort } from "../utils/on-abort.ts";
@@ -8,6 +9,7 @@ import { type KnownPromotion, AfterPromotion, succeeds } from "./after-promotion
 import { keepUp, liftOldFences } from "./keep-up.ts";
 import { type MirrorStatus, StatusBoard } from "./mirror-status.ts";
 import {
+  highestSeen,
   lastMirrorPlanOf,
   type MirrorNote,
   type MirrorPlan,
@@ -19,7 +21,7 @@ import {
 import type { MirrorClock, Source, Spool, Target } from "./ports.ts";
 import { hasReason, MirrorProblem, Overtaken, type ProblemReason } from "./problems.ts";
 import { isOutdatedOversize } from "./oversized-values.ts";
-import { sitOutPause } from "./requests.ts";
+import { isPaused, sitOutPause } from "./requests.ts";
 import { probeSource } from "./source-probe.ts";
 import { sourceRevision } from "./source-reads.ts";
 import { RunLife } from "./run-life.ts";
@@ -130,7 +132,7 @@ export class Mirror {
     } else if (plan?.name === this.#options.name && isPaused(plan)) {
       await sitOutPause({ facts, plan }, { port: target, clock, signal });
     } else {
-      await this.#work(target, facts, life);
+      await this.#connectAndWork(target, facts, life);
     }
   }
 
@@ -219,11 +221,42 @@ export class Mirror {
     }
   }
 
-  async #work(target: Target, found: KeyspaceFacts, life: RunLife): Promise<void> {
+  async #connectAndWork(target: Target, found: KeyspaceFacts, life: RunLife): Promise<void> {
+    checkSameTarget(this.#claimed, found);
+    const source = await this.#dependencies.connectSource(life.signal);
+    try {
+      await this.#work(source, target, found, life);
+    } catch (error) {
+      if (hasReason(error, "SourceChanged")) {
+        await this.#noteRevision(source, target, life.signal);
+      }
+      throw error;
+    }
+  }
+
+  /** The clients of a restored source see its revisions, so a failover must continue above them. */
+  async #noteRevision(source: Source, target: Target, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#dependencies;
+    const { name, process } = this.#options;
+    try {
+      const [highestRead, facts] = await Promise.all([source.revision(), target.describe()]);
+      const [plan, note] = [mirrorPlanOf(facts.gate), noteOf(facts)];
+      const isOwn = plan?.name === name && !isPaused(plan) && succeeds(source, plan);
+      if (isOwn && note?.mark === plan.mark && highestRead > highestSeen(note)) {
+        const writer = new KeyspaceWriter(facts, { port: target, clock, signal });
+        await writer.copy({}, textOf({ ...note, process, highestRead }));
+      }
+    } catch (error) {
+      // The next run tries again, and the status must go on saying that the source has changed.
+      if (!(error instanceof MirrorProblem || error instanceof Overtaken)) {
+        throw error;
+      }
+    }
+  }
+
+  async #work(source: Source, target: Target, found: KeyspaceFacts, life: RunLife): Promise<void> {
     const { signal } = life;
     const { connectSource, clock } = this.#dependencies;
-    checkSameTarget(this.#claimed, found);
-    const source = await connectSource(signal);
     const claim = await this.#claim(source, target, found, signal);
     this.#claimed = found;
     const { plan, copiesUsers } = claim;
@@ -263,7 +296,9 @@ export class Mirror {
     const run = this.#newRun({ source, target, facts, signal }, note);
     await liftOldFences(run, plan);
     await this.#spareSource(run);
-    await run.log.write({});
+    // An interrupted failover may have ended the leases, which a planned promotion must keep.
+    const leases = note.failover === undefined ? [] : [NO_LOSS_MARK];
+    await run.log.write({ leases }, { failover: undefined });
     run.log.beat().catch((error: unknown) => life.end(error));
     probeSource(run, connectSource).catch((error: unknown) => life.end(error));
     try {
@@ -336,8 +371,4 @@ export class Mirror {
     this.#servedMark = isOwn ? plan.mark : null;
     return isOwn;
   }
-}
-
-function isPaused({ stage }: MirrorPlan): boolean {
-  return stage.kind === "mirroring" && stage.isPaused === true;
 }

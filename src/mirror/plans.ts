@@ -4,6 +4,7 @@
  */
 import { closureOf, type FenceRecord } from "../model/closure.ts";
 import type { ClientAccess, Gate, KeyspaceFacts } from "../model/keyspaces.ts";
+import type { LastComplete } from "../model/last-complete-copy.ts";
 import { parseJson, textAt } from "../utils/json.ts";
 import type { SourceControl, SourceId } from "./ports.ts";
 
@@ -47,6 +48,8 @@ export interface Promoted {
   readonly fencedMs: number;
   /** The time of a failover by the clock of `promote`. Plans stored before 0.7.0 lack it. */
   readonly failedOverAtMs?: number;
+  /** The revision to which a failover has raised the target. Plans of 0.7.0 lack it. */
+  readonly openedAt?: number;
   /** True if the source had been set back before a failover. */
   readonly isForked?: boolean;
   /** After a failover, this tells whether a source that returns has been set back meanwhile. */
@@ -79,6 +82,8 @@ export interface MirrorPlan {
   readonly source: SourceId;
   /** The identity of the source's tenant. Plans stored before 0.7.0 lack it. */
   readonly sourceIdentity?: string | undefined;
+  /** The ids of the clusters from which the source had been restored or recovered, if any. */
+  readonly sourceAncestors?: readonly number[];
   readonly sourceText: string;
   readonly target?: FenceRecord["target"];
   readonly control: SourceControl["kind"];
@@ -110,6 +115,10 @@ export interface MirrorNote {
   readonly formerPosition?: number;
   /** False while the target has a state that the source never had. */
   readonly isComplete: boolean;
+  /** While the copy is incomplete, this is the state to which a failover goes back. */
+  readonly lastComplete?: LastComplete | undefined;
+  /** Identifies the attempt of a failover that has written to the target since the mirror did. */
+  readonly failover?: string | undefined;
   /** The target has every write that the source acknowledged before this time. */
   readonly caughtUpAtMs: number | null;
   /** Identifies the last put that was copied. The key is in base64. */
@@ -118,6 +127,8 @@ export interface MirrorNote {
   readonly fork?: string;
   /** The source's revision when the mirror last read it, which shows that the source responds. */
   readonly lastRead?: { readonly atMs: number; readonly revision: number };
+  /** The highest revision of a source that was set back or restored, if `lastRead` is lower. */
+  readonly highestRead?: number;
   /** Asks the command that has sent this request to confirm it for this run. */
   readonly question?: { readonly requestId: string; readonly run: string };
   /** True if the source is known to refuse anonymous clients. */
@@ -158,6 +169,11 @@ export function compareIdentity(
 
 export function noteOf({ progress }: KeyspaceFacts): MirrorNote | null {
   return parse(progress.note, "note");
+}
+
+/** Returns the highest revision that the mirror has seen at its source. */
+export function highestSeen({ position, lastRead, highestRead }: MirrorNote): number {
+  return Math.max(position ?? 0, lastRead?.revision ?? 0, highestRead ?? 0);
 }
 
 export function textOf(written: Written): string {

@@ -83,7 +83,7 @@ export type SourceControl =
 
 export interface Source extends Store {
   readonly id: SourceId;
-  /** The ids of the RaftClusters that the source has replaced, by a recovery or a restore. */
+  /** The ids of the RaftClusters from which the source was restored or recovered. */
   readonly earlierClusterIds?: readonly number[] | undefined;
   /** Names the source for people, such as "etcd 3.6.6 at 10.0.0.1:2379". */
   readonly text: string;

@@ -1,17 +1,9 @@
 /** What `promote` writes to a mirror's target. Each function throws `Overtaken` on a conflict. */
-import { COPIED_REVISION_MAX, type KeyspaceFacts } from "../model/keyspaces.ts";
-import { LOST_REVISIONS } from "../model/raised-revision.ts";
-import {
-  type MirrorPlan,
-  noteOf,
-  type Promoted,
-  type PromotionRequest,
-  textOf,
-  withOutcome,
-} from "./plans.ts";
-import type { MirrorClock } from "./ports.ts";
+import type { KeyspaceFacts } from "../model/keyspaces.ts";
+import { type MirrorPlan, noteOf, type PromotionRequest, textOf, withOutcome } from "./plans.ts";
 import { KeyspaceWriter, type KeyspaceWriterDependencies } from "./keyspace-writer.ts";
 
+/** A pause ends once its command has written nothing for this long. */
 const PAUSE_MAX_MS = 10_000;
 const PAUSE_LOOK_MS = 100;
 
@@ -57,17 +49,23 @@ export async function pauseMirror(
   }
 }
 
+export function isPaused({ stage }: MirrorPlan): boolean {
+  return stage.kind === "mirroring" && stage.isPaused === true;
+}
+
 /** Waits for the command that has paused the mirror, and ends the pause if that has died. */
 export async function sitOutPause(
   { facts, plan }: FoundMirror,
   dependencies: KeyspaceWriterDependencies,
 ): Promise<void> {
   const { port, clock, signal } = dependencies;
-  for (let waitedMs = 0; waitedMs < PAUSE_MAX_MS; waitedMs += PAUSE_LOOK_MS) {
+  for (let [waitedMs, step] = [0, facts.progress.step]; waitedMs < PAUSE_MAX_MS; ) {
     await clock.sleep(PAUSE_LOOK_MS, signal);
-    if ((await port.describe()).gate.attempt !== facts.gate.attempt) {
+    const { gate, progress } = await port.describe();
+    if (gate.attempt !== facts.gate.attempt) {
       return;
     }
+    [waitedMs, step] = [progress.step === step ? waitedMs + PAUSE_LOOK_MS : 0, progress.step];
   }
   const stage = { kind: "mirroring", outcome: null } as const;
   await replan({ facts, plan: { ...plan, stage } }, dependencies);
@@ -83,46 +81,6 @@ export async function cancelPromotion(
     const outcome = { requestId, isSuccess: false, message: "the promotion was cancelled" };
     await replan({ facts, plan: withOutcome(plan, outcome) }, dependencies);
   }
-}
-
-/** Returns what the target would have without its source, or null if its copy is incomplete. */
-export function stateWithoutSource({ facts, plan }: FoundMirror): Promoted | null {
-  const note = noteOf(facts);
-  if (note?.mark !== plan.mark || !note.isComplete) {
-    return null;
-  }
-  const { position, caughtUpAtMs, fork, landmark } = note;
-  return position === null || caughtUpAtMs === null
-    ? null
-    : {
-        kind: "promoted",
-        mode: "sourceIsGone",
-        fence: facts.gate.attempt + 1,
-        position,
-        caughtUpAtMs,
-        hidesHistory: true,
-        fencedMs: 0,
-        isForked: fork !== undefined,
-        ...(landmark === undefined ? {} : { landmark }),
-      };
-}
-
-/** Opens the target without its source. No mirror needs to run for that. */
-export async function promoteWithoutSource(
-  { facts, plan }: FoundMirror,
-  stage: Promoted,
-  dependencies: KeyspaceWriterDependencies & { readonly clock: MirrorClock },
-): Promise<void> {
-  await new KeyspaceWriter(facts, dependencies).open({
-    revision: revisionAfterLoss(stage.position),
-    hidesHistory: true,
-    plan: textOf({ ...plan, stage: { ...stage, failedOverAtMs: dependencies.clock.now() } }),
-  });
-}
-
-/** Returns a revision above all that the clients of a lost source can have seen. */
-export function revisionAfterLoss(position: number): number {
-  return Math.min(COPIED_REVISION_MAX, position + LOST_REVISIONS);
 }
 
 async function replan(

@@ -1,3 +1,4 @@
+import type { Loss } from "../model/after-loss.ts";
 import type { CopyContents, Gate, OpenKeyspace, KeyspaceFacts } from "../model/keyspaces.ts";
 import { type MirrorNote, type MirrorPlan, textOf } from "./plans.ts";
 import type { MirrorClock } from "./ports.ts";
@@ -24,6 +25,8 @@ export class TargetLog {
   readonly #writer: KeyspaceWriter;
   readonly #copiesUsers: boolean;
   #note: MirrorNote;
+  /** The target's revision after the last entry. */
+  #revision: number;
   #last: Promise<unknown> = Promise.resolve();
   #isIdle = true;
 
@@ -32,6 +35,7 @@ export class TargetLog {
     this.#writer = new KeyspaceWriter(facts, dependencies);
     this.#copiesUsers = facts.gate.copiesUsers;
     this.#note = note;
+    this.#revision = facts.revision;
   }
 
   get note(): MirrorNote {
@@ -50,15 +54,16 @@ export class TargetLog {
   /** Changes the note without writing it. The next entry stores it. */
   update(change: Partial<MirrorNote>): void {
     this.#dependencies.signal.throwIfAborted();
-    this.#note = { ...this.#note, ...change };
+    this.#note = changed(this.#note, change);
     this.#dependencies.noted(this.#note);
   }
 
   async write(contents: Partial<CopyContents>, change: Partial<MirrorNote> = {}): Promise<void> {
     await this.#inOrder(async () => {
-      await this.#writer.copy(contents, textOf({ ...this.#note, ...change }));
+      const all = { ...change, ...this.#wayBackAfter(change) };
+      this.#revision = await this.#writer.copy(contents, textOf(changed(this.#note, all)));
       this.#isIdle = false;
-      this.update(change);
+      this.update(all);
     });
   }
 
@@ -74,6 +79,10 @@ export class TargetLog {
     await this.#inOrder(() => this.#writer.open({ ...how, plan: textOf(plan) }));
   }
 
+  async openAfterLoss(plan: MirrorPlan, loss: Loss): Promise<void> {
+    await this.#inOrder(() => this.#writer.openAfterLoss({ ...loss, plan: textOf(plan) }));
+  }
+
   /** Writes the note whenever nothing else is written, until a write fails or the run ends. */
   async beat(): Promise<never> {
     const { clock, signal } = this.#dependencies;
@@ -86,6 +95,17 @@ export class TargetLog {
     }
   }
 
+  /** The entry that makes a complete copy incomplete records the state before it. */
+  #wayBackAfter(change: Partial<MirrorNote>): Pick<MirrorNote, "lastComplete"> {
+    const { isComplete, position } = this.#note;
+    if (change.isComplete ?? isComplete) {
+      return { lastComplete: undefined };
+    }
+    return isComplete && position !== null
+      ? { lastComplete: { revision: this.#revision, position } }
+      : {};
+  }
+
   async #inOrder(send: () => Promise<unknown>): Promise<void> {
     this.#last = this.#last.then(send, (error: unknown) => {
       // A full target still takes the entry that tells `promote` why its request has failed.
@@ -96,4 +116,13 @@ export class TargetLog {
     });
     await this.#last;
   }
+}
+
+/** A source that was set back has a lower revision in `lastRead`, so the higher one is kept. */
+function changed(note: MirrorNote, change: Partial<MirrorNote>): MirrorNote {
+  const next = { ...note, ...change };
+  const before = note.lastRead?.revision ?? 0;
+  return before > Math.max(next.lastRead?.revision ?? 0, next.highestRead ?? 0)
+    ? { ...next, highestRead: before }
+    : next;
 }

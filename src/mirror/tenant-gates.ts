@@ -12,6 +12,7 @@ import {
   gateKey,
   isTenantRow,
   secretOfTenantRow,
+  sinceOfTenantRow,
 } from "../state-machine/kv/auth/auth-rows.ts";
 import { decodeGate } from "../state-machine/kv/rows/keyspace-rows.ts";
 
@@ -27,6 +28,14 @@ export interface Span {
 export function tenantGatesIn(rows: readonly KeyValue[]): ReadonlyMap<string, Gate> {
   const gates = rows.filter(isTenantGate);
   return new Map(gates.map((row) => [prefixOf(row), decodeGate(row.value)]));
+}
+
+/** Returns the prefixes of the tenants whose history begins after a revision of the source. */
+export function tenantsCreatedAfter(
+  rows: readonly KeyValue[],
+  revision: number,
+): readonly string[] {
+  return rows.filter((row) => isTenantRow(row) && sinceOfTenantRow(row) > revision).map(prefixOf);
 }
 
 /** Returns the source's rows of users, with the tenants and gates that fit the span of the keys. */

@@ -13,9 +13,12 @@ import {
   HistoryWindow,
 } from "../../state-machine/kv/history-window.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
+import { storedProgress } from "../../state-machine/kv/rows/keyspace-rows.ts";
 import { FIRST_REVISION } from "../../state-machine/kv/rows/stored-state.ts";
 import { ANONYMOUS, CLUSTER } from "../../model/caller.ts";
 import { FORMAT_VERSION_KEYSPACES } from "../../model/format-versions.ts";
+import { WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
+import { lastCompleteOf } from "../../model/last-complete-copy.ts";
 import { isBeingRestored, RESTORE_HOLD_MINUTES } from "../../model/restore-gate.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
@@ -70,8 +73,8 @@ export class KvCompactor implements Disposable {
   readonly #written = new WrittenRevisions();
   readonly #chore: LeaderChore;
   #counting: Disposable | null = null;
-  /** When this member first saw each unfinished restore, by the revision at which it began. */
-  #restoresSinceMs: ReadonlyMap<number, number> = new Map();
+  /** When this member first saw each unfinished copy, by the revision at which it began. */
+  #copiesSinceMs: ReadonlyMap<number, number> = new Map();
   /**
    * The message of the last refused compaction that was logged, so that a repeated refusal is
    * logged once.
@@ -104,13 +107,15 @@ export class KvCompactor implements Disposable {
     const compacted = Math.max(compaction.revision, FIRST_REVISION);
     const revision = machine.settledRevision();
     const ruler = this.#ruler({ compacted, revision }, bounds);
-    const restoring = this.#heldForRestores(atMs);
-    // A restore never suspends `maxRevisions`, because that limit protects the volumes.
-    const held = Math.max(restoring, beyondRevisions(ruler, bounds));
+    const ofTenants = this.#heldForTenants(atMs);
+    // A standby has no other writers, and its mirror checks that the volumes have room.
+    const ofStandby = this.#lastCompleteCopy(WHOLE_KEYSPACE) ?? Infinity;
+    // A tenant never suspends `maxRevisions`, because that limit protects the volumes.
+    const held = Math.min(Math.max(ofTenants, beyondRevisions(ruler, bounds)), ofStandby);
     const beyond = this.#window.look({ atMs, revision }, bounds, ruler);
     void times?.keep(this.#window.marks);
     const isAutomatic = isBounded(bounds);
-    const limit = isAutomatic && node.isLeader() ? restoring : 0;
+    const limit = isAutomatic && node.isLeader() ? Math.min(ofTenants, ofStandby) : 0;
     const forSpace = cut?.look({ atMs, revision, compacted, limit, isAutomatic }) ?? 0;
     const due = Math.max(Math.min(beyond, held), forSpace, compaction.revision);
     const swept = compaction.sweptRevision;
@@ -153,20 +158,38 @@ export class KvCompactor implements Disposable {
   }
 
   /**
-   * Returns the oldest revision that is needed to cancel the restore of a tenant, or Infinity. The
-   * time is limited, because the longer history counts against the limits of all other tenants.
+   * Returns the oldest revision that is needed to undo a copy into a tenant, or Infinity. The time
+   * is limited, because the longer history counts against the limits of all other tenants.
    */
-  #heldForRestores(atMs: number): number {
+  #heldForTenants(atMs: number): number {
     const { machine } = this.#dependencies;
-    this.#restoresSinceMs = new Map(
-      [...machine.auth.state.gates.values()]
-        .filter((gate) => isBeingRestored(gate) && gate.closedAt >= machine.compaction().revision)
-        .map(({ closedAt }) => [closedAt, this.#restoresSinceMs.get(closedAt) ?? atMs]),
+    const revisions = [...machine.auth.state.gates].map(([keyspace, gate]) => {
+      const ofMirror = keyspace === WHOLE_KEYSPACE ? null : this.#lastCompleteCopy(keyspace);
+      return isBeingRestored(gate) ? gate.closedAt : ofMirror;
+    });
+    this.#copiesSinceMs = new Map(
+      revisions
+        .filter((revision) => revision !== null)
+        .filter((revision) => revision >= machine.compaction().revision)
+        .map((revision) => [revision, this.#copiesSinceMs.get(revision) ?? atMs]),
     );
-    const recent = [...this.#restoresSinceMs].filter(
+    const recent = [...this.#copiesSinceMs].filter(
       ([, sinceMs]) => atMs - sinceMs < RESTORE_HOLD_MINUTES * 60_000,
     );
-    return Math.min(...recent.map(([closedAt]) => closedAt));
+    return Math.min(...recent.map(([revision]) => revision));
+  }
+
+  /** Returns the revision to which a failover would take a mirror's target back, or null. */
+  #lastCompleteCopy(keyspace: string): number | null {
+    const { node, machine } = this.#dependencies;
+    // A follower's rows cannot be read while a snapshot replaces them, and it compacts nothing.
+    if (machine.auth.state.gateOf(keyspace).state !== "target" || !node.isLeader()) {
+      return null;
+    }
+    const last = machine.readRows(({ past }) =>
+      lastCompleteOf(storedProgress(past().view, keyspace)),
+    );
+    return last !== null && last.revision >= machine.compaction().revision ? last.revision : null;
   }
 
   async #compact(revision: number, call: { readonly deadlineMs: number }): Promise<void> {

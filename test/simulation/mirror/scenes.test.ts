@@ -275,29 +275,6 @@ describe("a promoted mirror", () => {
       expect(scene.source.isWritable).toBe(true);
     }));
 
-  it.each([
-    ["fences a source that was recovered or restored in place", [7, 1], false],
-    ["does not fence a copy that was restored beside the source", [], true],
-    ["does not fence the successor of another cluster", [7], true],
-  ])("%s after a failover, and reports it", (_, earlierClusterIds, isWritable) =>
-    play(["cluster", "cluster"], async (scene) => {
-      const { world, source, target, name } = scene;
-      await scene.catchUp();
-      source.cluster.downUntilMs = Number.POSITIVE_INFINITY;
-      scene.pods.delete();
-      await world.time.sleep(5000);
-      await scene.administrator.giveUpSource();
-      const restored = await SimKeyspace.create(world, "cluster", 3);
-      restored.earlierClusterIds = earlierClusterIds;
-      await restored.cluster.write(put("a", "restored"));
-      const pods = new Pods(world, { name, source: restored, target }, 1);
-      await world.time.sleep(10_000);
-
-      expect(pods.statuses()).toMatchObject([{ phase: "Promoted", reason: "SourceWritten" }]);
-      expect(restored.isWritable).toBe(isWritable);
-    }),
-  );
-
   it("stays promoted and healthy while a restore has closed its target", () =>
     play(["etcd", "tenant"], async (scene) => {
       const { world, target, pods } = scene;

@@ -107,6 +107,15 @@ describe("a mirror's keeper of history", () => {
     ["exactly as far as the source", { sourceCompacted: 37 }, ["compact 37"]],
     ["up to its position", { sourceCompacted: 100 }, ["compact 100"]],
     ["with shifted revisions", { sourceCompacted: 37, shift: 1000 }, ["compact 1036"]],
+    [
+      "not beyond its last complete copy",
+      {
+        sourceCompacted: 37,
+        shift: 1000,
+        note: { lastComplete: { revision: 900, position: 100 } },
+      },
+      ["compact 900"],
+    ],
     ["not if it is a tenant", { sourceCompacted: 37, space: "tenants/t/" }, []],
     ["not if the source may have been restored", { sourceCompacted: 5000 }, []],
     ["if it is full", { sourceCompacted: 5000, reason: "TargetTooSmall" }, ["compact 100"]],

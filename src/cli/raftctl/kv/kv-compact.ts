@@ -3,6 +3,7 @@ import { failedCall } from "../../../etcd-client/call-failure.ts";
 import type { KvClient } from "../../../etcd-client/kv-client.ts";
 import { KV, SPACES } from "../../../gen/methods.ts";
 import { CLOSED_KEYSPACE_HEADER, isCompleteCopy } from "../../../model/keyspaces.ts";
+import { lastCompleteOf } from "../../../model/last-complete-copy.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { usage } from "../shell/command-line.ts";
@@ -33,7 +34,10 @@ export async function kvCompact(context: CommandContext): Promise<ExitCode> {
   return EXIT_CODE.ok;
 }
 
-/** Compacts a cluster that is the target of a mirror, but never a revision that may still grow. */
+/**
+ * Compacts a cluster that is the target of a mirror, but never a revision that may still grow, and
+ * never the last complete copy, which a failover needs.
+ */
 async function compactStandby(
   client: KvClient,
   given: number | null,
@@ -45,7 +49,9 @@ async function compactStandby(
     // Only root may describe a keyspace, so a tenant is told that its own is closed.
     throw failedCall(error)?.outcome === "refused" ? refusal : error;
   });
-  const complete = isCompleteCopy(facts.progress) ? facts.revision : facts.revision - 1;
+  const complete = isCompleteCopy(facts.progress)
+    ? facts.revision
+    : (lastCompleteOf(facts.progress)?.revision ?? facts.revision - 1);
   if (given !== null && given > complete) {
     const message = `REVISION must be at most ${complete}, the last one that the mirror has copied in full, found ${given}`;
     throw new CliError(message, EXIT_CODE.failure);

@@ -52,6 +52,6 @@ function isForked({ facts }: FoundMirror): boolean {
  * `lastRead`, and a source that is wrongly taken for gone would lose writes, so all of them count.
  */
 function readsOf({ facts }: FoundMirror): string {
-  const { lastRead, caughtUpAtMs, position, detail, run } = noteOf(facts) ?? {};
-  return JSON.stringify([lastRead, caughtUpAtMs, position, detail, run]);
+  const { lastRead, caughtUpAtMs, position, formerPosition, detail, run } = noteOf(facts) ?? {};
+  return JSON.stringify([lastRead, caughtUpAtMs, position ?? formerPosition, detail, run]);
 }

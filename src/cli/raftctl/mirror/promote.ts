@@ -1,4 +1,7 @@
 import { randomUUID } from "node:crypto";
+import { tmpdir } from "node:os";
+import { unless } from "../../../etcd-client/call-failure.ts";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { closureOf } from "../../../model/closure.ts";
 import {
   mirrorPlanOf,
@@ -6,16 +9,22 @@ import {
   type Outcome,
   type PromotionRequest,
 } from "../../../mirror/plans.ts";
+import {
+  type Failover,
+  failOver,
+  failoverOf,
+  tenantsWithOlderKeys,
+} from "../../../mirror/failover.ts";
+import { FileSpool } from "../../../mirror/file-spool.ts";
 import { BEHIND_PROXY } from "../../../mirror/fences.ts";
 import { hasReason, Overtaken } from "../../../mirror/problems.ts";
 import {
   cancelPromotion,
   confirmIfAsked,
   type FoundMirror,
+  isPaused,
   pauseMirror,
-  promoteWithoutSource,
   requestPromotion,
-  stateWithoutSource,
 } from "../../../mirror/requests.ts";
 import type { KeyspaceWriterDependencies } from "../../../mirror/keyspace-writer.ts";
 import { forked } from "../../../mirror/forks.ts";
@@ -34,6 +43,7 @@ import { hasReadSource, MIRROR_ALIVE_MS, observeMirror } from "./failover.ts";
 import { withNamedTarget } from "./named-mirror.ts";
 import {
   closedTenantLines,
+  foreignTenantLines,
   incompleteCopy,
   lossOf,
   nextStepOf,
@@ -293,7 +303,7 @@ class PromoteCommand {
     if (found.plan.stage.kind === "promoted") {
       return this.#report(found, "promoted", promotedBefore(found.plan.stage));
     }
-    const shown = stateWithoutSource(found);
+    const shown = await this.#failoverOf(found);
     if (readsSource && !acceptsLoss) {
       return this.#report(found, "refused", sourceIsThere(found));
     }
@@ -306,18 +316,48 @@ class PromoteCommand {
     }
     this.#warn(found);
     const gates = await this.#tenantGates(found);
-    const tenants = [...closedTenantLines(gates, invocation), ...suspendedTenantLines(gates)];
+    const { back } = shown;
+    const foreign =
+      back === null ? [] : await tenantsWithOlderKeys(this.#keyspace, found.facts, back);
+    const tenants = [
+      ...closedTenantLines(gates, invocation),
+      ...foreignTenantLines(foreign, invocation),
+      ...suspendedTenantLines(gates),
+    ];
     const loss = lossOf(found, shown, { nowMs: Date.now(), readsSource });
     if (!(await this.#agrees([...loss, ...tenants]))) {
       return this.#report(found, "refused", "nothing was changed");
     }
     if (command.flags.has("dry-run")) {
-      return this.#report(found, "checked", "the copy is complete, and can be promoted");
+      const copy = back === null ? "the copy is complete, and" : "the last complete copy";
+      return this.#report(found, "checked", `${copy} can be promoted`);
     }
+    return await this.#failOver(found);
+  }
+
+  /** Returns null if the target has no complete copy, not even in its history. */
+  async #failoverOf(found: FoundMirror): Promise<Failover | null> {
+    const failover = failoverOf(found);
+    const revision = failover?.back?.revision;
+    if (revision === undefined) {
+      return failover;
+    }
+    const keys = await unless([RPC_CODE.OUT_OF_RANGE], this.#keyspace.count(revision));
+    return keys === null ? null : failover;
+  }
+
+  async #failOver(found: FoundMirror): Promise<ExitCode> {
+    const { command, signal, invocation } = this.#context;
+    const acceptsLoss = command.flags.has("accept-data-loss");
+    const dependencies = {
+      port: this.#keyspace,
+      clock: WALL_CLOCK,
+      newSpool: () => new FileSpool({ parent: tmpdir(), signal }),
+      progress: progressNotes(this.#context),
+    };
     // Each further entry of the mirror outdates the attempt to open, but not the answer.
     for (let tries = 0; ; tries += 1) {
       const latest = await this.#find();
-      const stage = stateWithoutSource(latest);
       const isOver = latest.plan.stage.kind === "promoted" || latest.plan.mark !== found.plan.mark;
       if (isOver || tries === OPEN_TRIES_MAX) {
         return this.#promoted(latest);
@@ -325,14 +365,18 @@ class PromoteCommand {
       if (!acceptsLoss && hasReadSource(found, latest)) {
         return this.#report(latest, "refused", sourceIsThere(latest));
       }
-      if (stage === null) {
+      const failover = await this.#failoverOf(latest);
+      if (failover === null) {
         return this.#report(latest, "refused", incompleteCopy(latest, invocation));
       }
       signal.throwIfAborted();
+      const goesBack = failover.back !== null;
+      // Going back takes many entries, and may take so long that Ctrl-C must be able to stop it.
+      const writing = { id: randomUUID(), signal: goesBack ? signal : this.#writing.signal };
       await unlessOvertaken(
-        tries % 3 === 1
+        (goesBack ? !isPaused(latest.plan) : tries % 3 === 1)
           ? pauseMirror(latest, this.#writing)
-          : promoteWithoutSource(latest, stage, { ...this.#writing, clock: WALL_CLOCK }),
+          : failOver(latest, failover, { ...dependencies, ...writing }),
       );
     }
   }

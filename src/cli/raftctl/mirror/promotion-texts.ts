@@ -1,6 +1,7 @@
 /** What `promote` tells its user before and after it changes anything. */
 import { closureOf, isClosedFor, isOwnersReason } from "../../../model/closure.ts";
 import { type MirrorPlan, noteOf, type Promoted } from "../../../mirror/plans.ts";
+import type { Failover } from "../../../mirror/failover.ts";
 import { FENCED_MAX_MS } from "../../../mirror/promotion.ts";
 import type { FoundMirror } from "../../../mirror/requests.ts";
 import type { StricterSetting } from "../../../mirror/stricter-target.ts";
@@ -57,8 +58,12 @@ export function warningsOf({ facts }: FoundMirror): readonly string[] {
   ].filter((warning) => warning !== false);
 }
 
-/** Returns the command that lifts a fence by hand. */
-export function undoCommand({ control, source }: MirrorPlan, invocation: string): string {
+/** Returns the command that lifts the fence of a promotion whose target has never opened. */
+export function undoCommand(plan: MirrorPlan, invocation: string): string {
+  return `${liftCommand(plan, invocation)}${plan.control === "alarm" ? "" : " --keep-revision"}`;
+}
+
+function liftCommand({ control, source }: MirrorPlan, invocation: string): string {
   return control === "alarm" ? "etcdctl alarm disarm" : reopenCommand(source.space, invocation);
 }
 
@@ -68,7 +73,7 @@ function reopenCommand(space: string, invocation: string): string {
 
 function fenceNotes(plan: MirrorPlan, invocation: string): readonly string[] {
   const isEtcd = plan.control === "alarm";
-  const undo = undoCommand(plan, invocation);
+  const undo = liftCommand(plan, invocation);
   return [
     ...(isEtcd
       ? [
@@ -96,19 +101,25 @@ export function targetIsStricter(settings: readonly StricterSetting[]): string {
 }
 
 export function incompleteCopy({ facts }: FoundMirror, invocation: string): string {
-  return `the copy is incomplete, so the source never had this state. Restore a backup instead, or open the copy as it is with "${reopenCommand(facts.space, invocation)}"`;
+  const why =
+    noteOf(facts)?.formerPosition === undefined && noteOf(facts)?.lastComplete === undefined
+      ? ""
+      : ", and the target's history no longer has the last complete copy";
+  return `the copy is incomplete, so the source never had this state${why}. Restore a backup instead, or open the copy as it is with "${reopenCommand(facts.space, invocation)}"`;
 }
 
 export function lossOf(
   found: FoundMirror,
-  stage: Promoted,
+  { stage, back }: Failover,
   { nowMs, readsSource }: { readonly nowMs: number; readonly readsSource: boolean },
 ): readonly string[] {
   const { plan, facts } = found;
   const { fork } = noteOf(facts) ?? {};
   const seconds = Math.max(0, Math.round((nowMs - stage.caughtUpAtMs) / 1000));
   return [
-    `The target has ${plan.sourceText} up to revision ${stage.position}.`,
+    back === null
+      ? `The target has ${plan.sourceText} up to revision ${stage.position}.`
+      : `The mirror was in the middle of a copy, so the target goes back to its last complete one, which has ${plan.sourceText} up to revision ${stage.position}. That reads all keys twice.`,
     `WARNING: Every write that the source accepted after ${new Date(stage.caughtUpAtMs).toISOString()} (${seconds} s ago) may be LOST.`,
     ...(readsSource ? [lossAtRunningSource(found, stage)] : []),
     ...(fork === undefined
@@ -118,8 +129,8 @@ export function lossOf(
         ]),
     plan.control === "none"
       ? "If the source still runs or returns, both copies accept writes. This source cannot be fenced."
-      : "If the source still runs or returns, both copies accept writes until the mirror reaches the source and fences it. A source that was created again from a backup is not fenced, so stop that yourself.",
-    "The revision rises by a billion, so clients will read everything again.",
+      : "If the source still runs or returns, both copies accept writes until the mirror reaches the source and fences it.",
+    "The revision is raised and all leases end, so clients will read everything again.",
   ];
 }
 
@@ -154,6 +165,17 @@ export function closedTenantLines(
     ? []
     : [
         `WARNING: These tenants stay closed, because the copy may have only a part of their restore or move: ${closed.join(", ")}. After the failover, restore each with "${invocation} tenant restore", or open it as it is with "${invocation} reopen --tenant".`,
+      ];
+}
+
+export function foreignTenantLines(
+  prefixes: readonly string[],
+  invocation: string,
+): readonly string[] {
+  return prefixes.length === 0
+    ? []
+    : [
+        `WARNING: These tenants will be closed, because they are newer than the last complete copy, whose keys under their names may be another team's: ${prefixes.join(", ")}. After the failover, check each, and open it with "${invocation} reopen --tenant".`,
       ];
 }
 

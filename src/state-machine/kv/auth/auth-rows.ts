@@ -117,6 +117,10 @@ export function secretOfTenantRow({ value }: KeyValue): number {
   return decodeTenant("", value).secret;
 }
 
+export function sinceOfTenantRow({ value }: KeyValue): number {
+  return decodeTenant("", value).since;
+}
+
 /** Applies rows that were copied from another cluster. An empty value deletes its row. */
 export function withCopiedRows(
   before: AuthState,

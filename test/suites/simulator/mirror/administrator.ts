@@ -1,4 +1,5 @@
 import { CONFIRMATION_MAX_MS } from "../../../../src/mirror/confirmation.ts";
+import { failOver, failoverOf } from "../../../../src/mirror/failover.ts";
 import {
   type MirrorPlan,
   mirrorPlanOf,
@@ -11,13 +12,11 @@ import {
   confirmIfAsked,
   type FoundMirror,
   pauseMirror,
-  promoteWithoutSource,
   requestPromotion,
-  stateWithoutSource,
 } from "../../../../src/mirror/requests.ts";
 import type { KeyspaceWriterDependencies } from "../../../../src/mirror/keyspace-writer.ts";
 import { Connection } from "./connection.ts";
-import type { Route } from "./pods.ts";
+import { newSpool, type Route } from "./pods.ts";
 import { SimProcess } from "./process.ts";
 import type { World } from "./world.ts";
 
@@ -34,8 +33,12 @@ export type CommandKind = "current" | "released" | "dead";
 export class Administrator {
   readonly #world: World;
   readonly #route: Route;
-  readonly #link: KeyspaceWriterDependencies & { readonly clock: SimProcess };
+  readonly #link: KeyspaceWriterDependencies & {
+    readonly port: Connection;
+    readonly clock: SimProcess;
+  };
   #requests = 0;
+  #failovers = 0;
 
   constructor(world: World, route: Route) {
     const clock = new SimProcess(world, { name: "promote", mayHalt: false });
@@ -44,6 +47,11 @@ export class Administrator {
     this.#world = world;
     this.#route = route;
     this.#link = { port, clock, signal };
+  }
+
+  /** The process that sends all entries but the confirmations. */
+  get process(): SimProcess {
+    return this.#link.clock;
   }
 
   get hasOpenRequest(): boolean {
@@ -146,9 +154,11 @@ export class Administrator {
       await this.pause();
     }
     await this.#send(async (found) => {
-      const stage = stateWithoutSource(found);
-      if (stage !== null) {
-        await promoteWithoutSource(found, stage, this.#link);
+      const failover = failoverOf(found);
+      this.#failovers += 1;
+      if (failover !== null) {
+        const id = `failover ${this.#failovers}`;
+        await failOver(found, failover, { ...this.#link, id, newSpool, progress: () => undefined });
       }
     });
   }

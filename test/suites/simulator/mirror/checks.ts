@@ -107,6 +107,7 @@ export class Checks implements Disposable {
       if (source.kind === "cluster" && target.kind === "cluster") {
         this.#checkSame("users-equal", userTexts);
       }
+      world.expect(this.#renewable().every(Boolean), "leases-equal", "a lease has been ended");
       this.mustStayFenced = true;
       this.#fencedLeases = leaseTexts(source).join();
     }
@@ -114,6 +115,8 @@ export class Checks implements Disposable {
       this.#checkCovers(position, caughtUpAtMs);
       const isAbove = target.gate.historyFrom > source.cluster.revision + 1;
       world.expect(isAbove, "revisions-rise", "a watch of the lost source could be resumed");
+      world.expect(!this.#renewable().includes(true), "leases-equal", "a lease can be renewed");
+      this.#checkTenants();
     } else {
       const isWanted = request?.isDryRun === false;
       world.expect(isWanted, "opened-on-request", "a cancelled request has opened the target");
@@ -122,6 +125,13 @@ export class Checks implements Disposable {
     this.#checkRecords(position, { isExact: !hidesHistory });
     const { revision } = target.cluster;
     world.expect(revision >= position, "revisions-rise", `${position} fell to ${revision}`);
+  }
+
+  /** Says for each lease of the target whether its client can renew it. */
+  #renewable(): readonly boolean[] {
+    const { target } = this.#route;
+    const stored = target.cluster.kv.machine.leases();
+    return target.leases().map(({ id }) => !stored.precedesLoss(stored.get(target.leaseId(id))!));
   }
 
   #checkCovers(position: number, timeMs: number): void {

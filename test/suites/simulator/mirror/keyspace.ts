@@ -1,5 +1,6 @@
 import { type MirrorPlan, mirrorPlanOf } from "../../../../src/mirror/plans.ts";
 import { MirrorProblem } from "../../../../src/mirror/problems.ts";
+import { isLossMark } from "../../../../src/model/after-loss.ts";
 import type { Tenant } from "../../../../src/model/caller.ts";
 import type { KeyValue } from "../../../../src/model/key-value.ts";
 import {
@@ -39,7 +40,7 @@ export class SimKeyspace {
   readonly next: NextEntries;
   /** Makes the keyspace refuse a mirror's entries that need room. */
   isFull = false;
-  /** The clusters that this one has replaced, by a recovery or a restore in place. */
+  /** The clusters from which this one was restored or recovered. */
   earlierClusterIds: readonly number[] = [];
   pageKeysMax: number = Number.POSITIVE_INFINITY;
 
@@ -125,6 +126,7 @@ export class SimKeyspace {
   leases(): readonly CopiedLease[] {
     const { tenant } = this;
     return [...this.cluster.kv.machine.leases().entries()]
+      .filter(([id, lease]) => !isLossMark(id, lease))
       .filter(([, { owner }]) => tenant === null || owner === tenant.secret)
       .map(([id, { ttl, owner = 0 }]) => ({
         id: this.leaseId(id),

@@ -1,13 +1,12 @@
 import { Buffer } from "node:buffer";
+import { failOver, failoverOf } from "../../../../src/mirror/failover.ts";
 import { Mirror } from "../../../../src/mirror/mirror.ts";
 import { mirrorPlanOf } from "../../../../src/mirror/plans.ts";
 import {
   cancelPromotion,
   confirmIfAsked,
   type FoundMirror,
-  promoteWithoutSource,
   requestPromotion,
-  stateWithoutSource,
 } from "../../../../src/mirror/requests.ts";
 import type { KeyspaceCommand } from "../../../../src/model/keyspaces.ts";
 import { newSpool } from "../mirror/pods.ts";
@@ -118,9 +117,10 @@ export class Move {
 
   async failOver(): Promise<void> {
     await this.#command(async (found, link) => {
-      const stage = stateWithoutSource(found);
-      if (stage !== null) {
-        await promoteWithoutSource(found, stage, link);
+      const failover = failoverOf(found);
+      if (failover !== null) {
+        const id = `failover at step ${found.facts.progress.step}`;
+        await failOver(found, failover, { ...link, id, newSpool, progress: () => undefined });
         this.#world.excuse("unguardedSource");
       }
     });

@@ -7,6 +7,7 @@ import { KvCompactor } from "../../../../src/process/chores/kv-compactor.ts";
 import type { HistoryBounds } from "../../../../src/state-machine/kv/history-window.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { copied, declareTenant, NextEntries } from "../../../support/keyspace-commands.ts";
 import { KvDriver, put } from "../../../support/kv-driver.ts";
 import { copyAndOpen } from "../../../support/revision-jumps.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
@@ -114,7 +115,32 @@ describe("compaction while a keyspace is closed", () => {
     expect(await pass(3)).toBe(50);
   });
 
-  it("does not wait for a mirror, nor beyond the number of revisions", async () => {
+  /** Returns a store whose mirror has made 1100 changes since its last complete copy. */
+  async function mirrored(space: string): Promise<KvDriver> {
+    const kv = new KvDriver();
+    const next = new NextEntries(kv, space);
+    const lastComplete = { revision: 11, position: 5 };
+    const changes = Array.from({ length: 1100 }, (_, at) => copied(12 + at, "k", ""));
+    await kv.done(declareTenant("t/", 1));
+    await write(kv, 10);
+    await kv.done(next.close({ plan: "{}" }));
+    await kv.done(next.copy({ changes, note: JSON.stringify({ position: 5, lastComplete }) }));
+    return kv;
+  }
+
+  it("keeps the last complete copy of a standby, whatever the limits are", async () => {
+    expect(await lead(await mirrored(""), MINUTE)(60 * RESTORE_HOLD_MINUTES + 5)).toBe(11);
+    expect(await lead(await mirrored(""), THOUSAND)(4)).toBe(11);
+  });
+
+  it("keeps the last complete copy of a tenant for a limited time", async () => {
+    const pass = lead(await mirrored("t/"), MINUTE);
+
+    expect(await pass(60 * RESTORE_HOLD_MINUTES - 1)).toBe(11);
+    expect(await pass(3)).toBe(1111);
+  });
+
+  it("does not wait for a mirror's first copy, nor beyond the number of revisions", async () => {
     expect(await lead(await closed("{}", 50), MINUTE)(62)).toBe(50);
     expect(await lead(await closed(RESTORE_PLAN, 1100), THOUSAND)(4)).toBe(100);
   });
