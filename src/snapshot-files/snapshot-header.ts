@@ -12,6 +12,7 @@ import { listAt } from "../utils/json.ts";
 export interface SnapshotHeader extends SnapshotFileHeader {
   /** The name of the tenant, if the file holds the keys of only one tenant. */
   readonly tenant?: string;
+  readonly tenantIdentity?: string | undefined;
 }
 
 export function isOwnSnapshot(start: Buffer): boolean {
@@ -61,6 +62,7 @@ function parseHeader(json: string): SnapshotHeader | null {
     .map(Number)
     .filter((id) => Number.isSafeInteger(id) && id >= 0);
   const stateMachine = parseSavedMachine(field("stateMachine"));
+  const tenantIdentity = field("tenantIdentity");
   return typeof program === "string" &&
     typeof clusterId === "string" &&
     typeof formatVersion === "number" &&
@@ -73,6 +75,7 @@ function parseHeader(json: string): SnapshotHeader | null {
         ...(typeof tenant === "string" ? { tenant } : {}),
         ...(replacedClusterIds.length > 0 && { replacedClusterIds }),
         ...(stateMachine === null ? {} : { stateMachine }),
+        ...(typeof tenantIdentity === "string" ? { tenantIdentity } : {}),
       }
     : null;
 }

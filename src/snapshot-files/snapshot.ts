@@ -16,6 +16,8 @@ export interface SnapshotFacts extends CheckedBytes {
   readonly origin: string;
   /** The user name or prefix of a tenant that was saved or exported. Other files have none. */
   readonly tenant?: string;
+  /** Tells that tenant from others with its name. Files of 0.7.0 and earlier lack it. */
+  readonly tenantIdentity?: string | undefined;
   /** True if no digest was checked, so damage inside a value would go unnoticed. */
   readonly isUnchecked?: boolean;
 }
@@ -39,6 +41,8 @@ export interface Snapshot extends SnapshotFacts {
   readonly savedAtMs?: number;
   /** When the file was last written, if `savedAtMs` is not known. */
   readonly fileTimeMs?: number;
+  /** The revision of the file, if the state was rewound or replayed from there. */
+  readonly fileRevision?: number;
   /** The saved revision, if `revision` was raised to a number that depends on the time. */
   readonly raisedFrom?: number;
   /** If this is set, `stageTo` throws, so that nothing mistakes the rows for keys and values. */
