@@ -297,6 +297,9 @@ const ROWS = {
   "accept-stricter-target": {
     help: "promote even if the target requires a login, TLS or certificates and the source does not",
   },
+  "accept-weaker-target": {
+    help: "promote even if the source requires a login and the target serves anonymous clients",
+  },
   cancel: {},
   yes: { short: "y", help: "do not ask for confirmation" },
   continue: { help: "confirm that the clients have the new credentials, and revoke the old ones" },

@@ -47,6 +47,7 @@ export const MIRROR_COMMANDS: readonly CommandRow[] = forTask("Migrate and fail 
       "source-is-gone",
       "accept-data-loss",
       "accept-stricter-target",
+      "accept-weaker-target",
       "cancel",
       "tenant",
       "yes",
