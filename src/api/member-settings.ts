@@ -22,6 +22,7 @@ import { checkAbandoned, checkClusterId, checkPeerAddress } from "./identity-req
 import { checkSchedule } from "./integrity/integrity-messages.ts";
 import { checkAdvisedCommand } from "./limits/advised-command.ts";
 import { checkBound } from "./limits/bounded-field.ts";
+import { checkPrefix } from "./tenants/user-messages.ts";
 
 /**
  * The smallest accepted size of a PersistentVolumeClaim. `--disk-limit-mb` has the same minimum.
@@ -30,6 +31,8 @@ const CLAIM_BYTES_MIN = 64 * 1024 * 1024;
 /** The most peer addresses that a Status request may list. No cluster has this many members. */
 const PLACES_MAX = 64;
 const FOUND_AT_LENGTH_MAX = 60;
+/** `spec.auth.tenants` has the same limit. */
+const SUSPENDED_MAX = 1000;
 
 /**
  * The settings that the operator sends with each `Status` call, so that changing them needs no
@@ -59,6 +62,9 @@ export function decodeSettings(request: raft.v1.StatusRequest) {
     formatLimit: request.formatLimit ? (request.formatLimit.version ?? 0) : null,
     tlsPolicy: checkTlsPolicy(request.tlsPolicy),
     abandonedClusterIds: checkAbandoned(request.abandonedClusters),
+    suspendedTenants: request.suspendedTenants
+      ? checkSuspended(request.suspendedTenants.keyPrefixes ?? [])
+      : null,
     checkSchedule: checkSchedule(request.checkSchedule),
     metricsKey: request.userLabels ? checkMetricsKey(request.userLabels.metricsKey ?? "") : null,
     replacedClusterId: replacedClusterId || null,
@@ -110,6 +116,17 @@ function checkMetricsKey(key: string): string {
     );
   }
   return key;
+}
+
+function checkSuspended(prefixes: readonly string[]): readonly string[] {
+  const field = "suspended_tenants.key_prefixes";
+  if (prefixes.length > SUSPENDED_MAX) {
+    throw new RpcError(
+      RPC_CODE.INVALID_ARGUMENT,
+      `${field} must be at most ${SUSPENDED_MAX}, found ${prefixes.length}`,
+    );
+  }
+  return prefixes.map((prefix) => checkPrefix(prefix, `each of ${field}`));
 }
 
 function checkClaim(bytes: number): number {

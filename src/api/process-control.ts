@@ -73,6 +73,8 @@ export interface ProcessStatus {
    * operator has reported one.
    */
   readonly scaleCommand: string | null;
+  /** The key prefixes of the tenants that the cluster's owner suspends. */
+  readonly suspendedTenants?: readonly string[];
   /**
    * How much key-value history (old revisions) this node keeps uncompacted while it is the leader.
    */

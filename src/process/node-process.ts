@@ -251,6 +251,7 @@ export class NodeProcess implements ProcessControl {
       spareBytes: spareBytesOf(this.#storage),
       divergence: this.#divergence(),
       scaleCommand: this.#settings.scaleCommand,
+      suspendedTenants: this.#settings.suspendedTenants,
       historyBounds: this.#settings.history.bounds,
       restartReason: this.#restartReason(),
       tls: this.tls.status(),

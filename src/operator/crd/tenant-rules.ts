@@ -44,6 +44,15 @@ export function ruleFor(tenant: ClusterKey, cluster: RaftCluster): TenantRule {
   };
 }
 
+/** Returns the prefix under which the keys of a tenant are stored. */
+export function tenantPrefix({ namespace, name }: ClusterKey): string {
+  return `tenants/${namespace}/${name}/`;
+}
+
+export function suspendedPrefixes({ spec }: RaftCluster): string[] {
+  return (spec.auth?.tenants ?? []).filter(({ suspend }) => suspend === true).map(tenantPrefix);
+}
+
 export function hasTenantRules({ spec: { auth } }: RaftCluster): boolean {
   return auth?.maxLimits !== undefined || (auth?.tenants ?? []).length > 0;
 }

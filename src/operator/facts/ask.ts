@@ -12,7 +12,7 @@ import type { MemberSettings } from "../admin/member-settings.ts";
 import type { RestoreObservation } from "./restore-host.ts";
 import { activeRestore, isIrreversible } from "../crd/restore.ts";
 import type { RetainedStatus } from "../crd/retention.ts";
-import type { RulesOutcome } from "../crd/tenant-rules.ts";
+import { type RulesOutcome, suspendedPrefixes } from "../crd/tenant-rules.ts";
 import type { ProtectionCheck } from "./protection.ts";
 import type { CertificateState } from "../cluster-certificates/certificate-keeper.ts";
 import { formatLimitOf } from "../crd/format-limit.ts";
@@ -175,6 +175,7 @@ function settingsOf(seen: Look): MemberSettings {
     formatLimit: spec.paused ? undefined : { version: formatLimitOf(spec) ?? 0 },
     userLabels: spec.paused ? undefined : userLabelsOf(cluster),
     holdPolicy: spec.paused ? undefined : holdPolicyOf(cluster),
+    suspendedTenants: spec.paused ? undefined : { keyPrefixes: suspendedPrefixes(cluster) },
     historyBoundsAreDefault: hasNewSettings ? !isCompactionAsked(spec) : undefined,
     // The schedule of data integrity checks is sent to the nodes even if `spec.integrityChecks` is
     // unset, so that removing the field restores the defaults.

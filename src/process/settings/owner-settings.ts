@@ -16,10 +16,11 @@ export class OwnerSettings {
   readonly revocations: StoredRevocations;
   readonly metricsKey: StoredMetricsKey;
   scaleCommand: string | null = null;
+  suspendedTenants: readonly string[] = [];
 
   readonly effects: Pick<
     SettingEffects,
-    "scaleCommand" | "history" | "holdPolicy" | "formatLimit" | "metricsKey"
+    "scaleCommand" | "history" | "holdPolicy" | "formatLimit" | "metricsKey" | "suspendedTenants"
   > = {
     scaleCommand: (command) => {
       this.scaleCommand = command;
@@ -30,6 +31,9 @@ export class OwnerSettings {
     },
     formatLimit: (version) => this.formatLimit.set(version),
     metricsKey: (key) => this.metricsKey.set(key),
+    suspendedTenants: (prefixes) => {
+      this.suspendedTenants = prefixes;
+    },
   };
 
   constructor(

@@ -70,6 +70,7 @@ function merge(before: Stored, given: Stored): Stored {
     history: given.history ?? before.history,
     holdPolicy: given.holdPolicy ?? before.holdPolicy,
     checkSchedule: given.checkSchedule ?? before.checkSchedule,
+    suspendedTenants: given.suspendedTenants ?? before.suspendedTenants,
   };
 }
 
@@ -97,7 +98,9 @@ function parseSettings(text: string, startedWith: object): Stored {
     intervalSeconds: numberAt("checkSchedule", "intervalSeconds"),
     bytesPerSecond: numberAt("checkSchedule", "bytesPerSecond"),
   };
+  const suspended = valueAt(found, "suspendedTenants");
   return settingsFrom({
+    suspendedTenants: Array.isArray(suspended) ? { keyPrefixes: suspended.map(String) } : null,
     scaleCommand: textAt(found, "scaleCommand"),
     historyBounds: has("history") ? historyBounds : null,
     historyBoundsAreDefault: valueAt(found, "history", "areDefault") === true,

@@ -14,6 +14,7 @@ const ALL = settingsFrom({
   historyBoundsAreDefault: true,
   holdPolicy: { maxLagSeconds: 7200, removedArchiverHost: "demo-archive-" },
   checkSchedule: { intervalSeconds: 0, bytesPerSecond: 50_000_000 },
+  suspendedTenants: { keyPrefixes: ["tenants/team-a/app/"] },
 });
 
 async function prepare() {
