@@ -24,6 +24,8 @@ export interface RestoreParts {
   readonly saved: TenantKeys;
   /** The owner knows that no writes are lost, so the leases stay and the revision is not raised. */
   readonly keepsRevision?: boolean;
+  /** Gives the time in milliseconds since 1970. The default is the system's clock. */
+  readonly clock?: { now(): number };
 }
 
 /** Whoever has asked for the restore. */
@@ -82,13 +84,13 @@ export class TenantRestore {
 
   /** Compares again, because clients could write until the tenant was closed, and then copies. */
   async #finishClosed(gate: TenantGate): Promise<number> {
-    const { snapshot, saved, keepsRevision = false } = this.#parts;
+    const { snapshot, saved, keepsRevision = false, clock = Date } = this.#parts;
     // The clients of this very tenant have seen no revision that this cluster has not reached.
     const isOwn = saved.identity !== undefined && saved.identity === gate.found.identity;
     const revision =
       keepsRevision || isOwn
         ? snapshot.revision
-        : raisedRevision({ highestKnown: snapshot.revision, nowMs: Date.now() });
+        : raisedRevision({ highestKnown: snapshot.revision, nowMs: clock.now() });
     const copy = { gate, writes: this.writes, revision, endsLeases: !keepsRevision };
     return await this.#compare((difference, capacity) =>
       copyAndOpen({ ...copy, difference, capacity }),
