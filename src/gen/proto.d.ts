@@ -9084,6 +9084,9 @@ export namespace raft {
             /** StatusRequest checkSchedule. */
             checkSchedule?: (raft.v1.CheckSchedule.$Properties|null);
 
+            /** StatusRequest suspendedTenants. */
+            suspendedTenants?: (raft.v1.SuspendedTenants.$Properties|null);
+
             /** StatusRequest replacedClusterId. */
             replacedClusterId: string;
 
@@ -9149,6 +9152,9 @@ export namespace raft {
 
                 /** StatusRequest checkSchedule */
                 checkSchedule?: (raft.v1.CheckSchedule.$Properties|null);
+
+                /** StatusRequest suspendedTenants */
+                suspendedTenants?: (raft.v1.SuspendedTenants.$Properties|null);
 
                 /** StatusRequest replacedClusterId */
                 replacedClusterId?: (string|null);
@@ -9357,6 +9363,63 @@ export namespace raft {
 
             /** Shape of a RevokedName. */
             type $Shape = raft.v1.RevokedName.$Properties;
+        }
+
+        /**
+         * Properties of a SuspendedTenants.
+         * @deprecated Use raft.v1.SuspendedTenants.$Properties instead.
+         */
+        interface ISuspendedTenants extends raft.v1.SuspendedTenants.$Properties {
+        }
+
+        /** Represents a SuspendedTenants. */
+        class SuspendedTenants {
+
+            /**
+             * Constructs a new SuspendedTenants.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.SuspendedTenants.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SuspendedTenants keyPrefixes. */
+            keyPrefixes: string[];
+
+            /**
+             * Encodes the specified SuspendedTenants message. Does not implicitly {@link raft.v1.SuspendedTenants.verify|verify} messages.
+             * @param message SuspendedTenants message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.SuspendedTenants.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SuspendedTenants message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.SuspendedTenants & raft.v1.SuspendedTenants.$Shape} SuspendedTenants
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.SuspendedTenants & raft.v1.SuspendedTenants.$Shape;
+        }
+
+        namespace SuspendedTenants {
+
+            /** Properties of a SuspendedTenants. */
+            interface $Properties {
+
+                /** SuspendedTenants keyPrefixes */
+                keyPrefixes?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SuspendedTenants. */
+            type $Shape = raft.v1.SuspendedTenants.$Properties;
         }
 
         /**

@@ -22095,6 +22095,7 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.AbandonedClusters.$Properties|null} [abandonedClusters] StatusRequest abandonedClusters
              * @property {boolean|null} [historyBoundsAreDefault] StatusRequest historyBoundsAreDefault
              * @property {raft.v1.CheckSchedule.$Properties|null} [checkSchedule] StatusRequest checkSchedule
+             * @property {raft.v1.SuspendedTenants.$Properties|null} [suspendedTenants] StatusRequest suspendedTenants
              * @property {string|null} [replacedClusterId] StatusRequest replacedClusterId
              * @property {string|null} [admittedClusterId] StatusRequest admittedClusterId
              * @property {raft.v1.HoldPolicy.$Properties|null} [holdPolicy] StatusRequest holdPolicy
@@ -22198,6 +22199,14 @@ export const raft = $root.raft = (() => {
             StatusRequest.prototype.checkSchedule = null;
 
             /**
+             * StatusRequest suspendedTenants.
+             * @member {raft.v1.SuspendedTenants.$Properties|null|undefined} suspendedTenants
+             * @memberof raft.v1.StatusRequest
+             * @instance
+             */
+            StatusRequest.prototype.suspendedTenants = null;
+
+            /**
              * StatusRequest replacedClusterId.
              * @member {string} replacedClusterId
              * @memberof raft.v1.StatusRequest
@@ -22290,6 +22299,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.RevokedNames.encode(message.revokedNames, writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
                 if (message.userLabels != null && $Object.hasOwnProperty.call(message, "userLabels"))
                     $root.raft.v1.UserLabels.encode(message.userLabels, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
+                if (message.suspendedTenants != null && $Object.hasOwnProperty.call(message, "suspendedTenants"))
+                    $root.raft.v1.SuspendedTenants.encode(message.suspendedTenants, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22391,6 +22402,12 @@ export const raft = $root.raft = (() => {
                             if (wireType !== 2)
                                 break;
                             message.checkSchedule = $root.raft.v1.CheckSchedule.decode(reader, reader.size(), $undefined, _depth + 1, message.checkSchedule);
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.suspendedTenants = $root.raft.v1.SuspendedTenants.decode(reader, reader.size(), $undefined, _depth + 1, message.suspendedTenants);
                             continue;
                         }
                     case 9: {
@@ -22902,6 +22919,143 @@ export const raft = $root.raft = (() => {
             };
 
             return RevokedName;
+        })();
+
+        v1.SuspendedTenants = (function() {
+
+            /**
+             * Properties of a SuspendedTenants.
+             * @typedef {Object} raft.v1.SuspendedTenants.$Properties
+             * @property {Array.<string>|null} [keyPrefixes] SuspendedTenants keyPrefixes
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SuspendedTenants.
+             * @memberof raft.v1
+             * @interface ISuspendedTenants
+             * @augments raft.v1.SuspendedTenants.$Properties
+             * @deprecated Use raft.v1.SuspendedTenants.$Properties instead.
+             */
+
+            /**
+             * Shape of a SuspendedTenants.
+             * @typedef {raft.v1.SuspendedTenants.$Properties} raft.v1.SuspendedTenants.$Shape
+             */
+
+            /**
+             * Constructs a new SuspendedTenants.
+             * @memberof raft.v1
+             * @classdesc Represents a SuspendedTenants.
+             * @constructor
+             * @param {raft.v1.SuspendedTenants.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SuspendedTenants = function (properties) {
+                this.keyPrefixes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SuspendedTenants keyPrefixes.
+             * @member {Array.<string>} keyPrefixes
+             * @memberof raft.v1.SuspendedTenants
+             * @instance
+             */
+            SuspendedTenants.prototype.keyPrefixes = $util.emptyArray;
+
+            /**
+             * Encodes the specified SuspendedTenants message. Does not implicitly {@link raft.v1.SuspendedTenants.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.SuspendedTenants
+             * @static
+             * @param {raft.v1.SuspendedTenants.$Properties} message SuspendedTenants message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SuspendedTenants.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.keyPrefixes != null && message.keyPrefixes.length)
+                    for (let i = 0; i < message.keyPrefixes.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.keyPrefixes[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SuspendedTenants message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.SuspendedTenants
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.SuspendedTenants & raft.v1.SuspendedTenants.$Shape} SuspendedTenants
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SuspendedTenants.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.SuspendedTenants();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.keyPrefixes && message.keyPrefixes.length))
+                                message.keyPrefixes = [];
+                            message.keyPrefixes.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SuspendedTenants;
         })();
 
         v1.FormatLimit = (function() {
