@@ -3062,6 +3062,9 @@ spec:
                       description: At a standby, it is Absent until the primary has had this user, and then Following. After the promotion, it is Held while the password in the Secret is not used, and then Settled.
                       type: string
                       enum: [Absent, Following, Held, Settled]
+                    copyID:
+                      description: Identifies the last mirror that had copied the users when the password became Settled. Another mirror unsettles it.
+                      type: string
                     knownID:
                       description: Identifies the last copied password that the Secret has also had.
                       type: string
@@ -3076,6 +3079,41 @@ spec:
                       description: The time of the copied revocation with which that generation began.
                       type: string
                       format: date-time
+                fence:
+                  description: Records that the tenant has moved to another cluster, so that the operator can close it again after a restore. It is removed when the fence is lifted.
+                  type: object
+                  required: [clusterID, attempt]
+                  properties:
+                    clusterID:
+                      description: The id of the cluster in which the fence was last seen.
+                      type: string
+                    attempt:
+                      description: How often the tenant had been closed or opened by then. A lower number shows that the cluster has gone back to older data.
+                      type: integer
+                      format: int64
+                    mirror:
+                      description: The mirror that has raised the fence, if the cluster reports it.
+                      type: object
+                      required: [name, mark, number, targetClusterID, targetKeyPrefix]
+                      properties:
+                        name:
+                          description: The name of the mirror.
+                          type: string
+                        mark:
+                          description: The number by which the mirror recognizes its own fences.
+                          type: integer
+                          format: int64
+                        number:
+                          description: Tells this fence from the mirror's earlier ones.
+                          type: integer
+                          format: int64
+                        targetClusterID:
+                          description: The cluster to which the tenant has moved, as in the headers of etcd's responses, or 0 if it is unknown.
+                          type: integer
+                          format: int64
+                        targetKeyPrefix:
+                          description: The key prefix of the tenant in that cluster. It is empty if the tenant has moved to a whole cluster.
+                          type: string
                 hasDerivedPassword:
                   description: True if a release before 0.6.0 has derived the password from the admin token. Raise `spec.authentication.generation` to get a random one.
                   type: boolean

@@ -256,6 +256,7 @@ export const MANAGED_USERS: {
   readonly DeleteUser: Method<"unary", typeof raft.v1.DeleteUserRequest, typeof raft.v1.DeleteUserResponse>;
   readonly DeleteTenantData: Method<"unary", typeof raft.v1.DeleteTenantDataRequest, typeof raft.v1.DeleteTenantDataResponse>;
   readonly SuspendTenant: Method<"unary", typeof raft.v1.SuspendTenantRequest, typeof raft.v1.SuspendTenantResponse>;
+  readonly FenceTenant: Method<"unary", typeof raft.v1.FenceTenantRequest, typeof raft.v1.FenceTenantResponse>;
   readonly ListUsers: Method<"unary", typeof raft.v1.ListUsersRequest, typeof raft.v1.ListUsersResponse>;
   readonly SetDefaultLimits: Method<"unary", typeof raft.v1.SetDefaultLimitsRequest, typeof raft.v1.SetDefaultLimitsResponse>;
 } = {
@@ -265,6 +266,7 @@ export const MANAGED_USERS: {
   DeleteUser: { name: "DeleteUser", path: "/raft.v1.ManagedUsers/DeleteUser", shape: "unary", request: raft.v1.DeleteUserRequest, response: raft.v1.DeleteUserResponse },
   DeleteTenantData: { name: "DeleteTenantData", path: "/raft.v1.ManagedUsers/DeleteTenantData", shape: "unary", request: raft.v1.DeleteTenantDataRequest, response: raft.v1.DeleteTenantDataResponse },
   SuspendTenant: { name: "SuspendTenant", path: "/raft.v1.ManagedUsers/SuspendTenant", shape: "unary", request: raft.v1.SuspendTenantRequest, response: raft.v1.SuspendTenantResponse },
+  FenceTenant: { name: "FenceTenant", path: "/raft.v1.ManagedUsers/FenceTenant", shape: "unary", request: raft.v1.FenceTenantRequest, response: raft.v1.FenceTenantResponse },
   ListUsers: { name: "ListUsers", path: "/raft.v1.ManagedUsers/ListUsers", shape: "unary", request: raft.v1.ListUsersRequest, response: raft.v1.ListUsersResponse },
   SetDefaultLimits: { name: "SetDefaultLimits", path: "/raft.v1.ManagedUsers/SetDefaultLimits", shape: "unary", request: raft.v1.SetDefaultLimitsRequest, response: raft.v1.SetDefaultLimitsResponse },
 };

@@ -15509,6 +15509,9 @@ export namespace raft {
             /** PutUserRequest owner. */
             owner?: (raft.v1.TenantOwner.$Properties|null);
 
+            /** PutUserRequest usersCopy. */
+            usersCopy?: (raft.v1.UsersCopy.$Properties|null);
+
             /**
              * Encodes the specified PutUserRequest message. Does not implicitly {@link raft.v1.PutUserRequest.verify|verify} messages.
              * @param message PutUserRequest message or plain object to encode
@@ -15544,6 +15547,9 @@ export namespace raft {
 
                 /** PutUserRequest owner */
                 owner?: (raft.v1.TenantOwner.$Properties|null);
+
+                /** PutUserRequest usersCopy */
+                usersCopy?: (raft.v1.UsersCopy.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -16142,6 +16148,201 @@ export namespace raft {
         }
 
         /**
+         * Properties of a FenceTenantRequest.
+         * @deprecated Use raft.v1.FenceTenantRequest.$Properties instead.
+         */
+        interface IFenceTenantRequest extends raft.v1.FenceTenantRequest.$Properties {
+        }
+
+        /** Represents a FenceTenantRequest. */
+        class FenceTenantRequest {
+
+            /**
+             * Constructs a new FenceTenantRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.FenceTenantRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FenceTenantRequest keyPrefix. */
+            keyPrefix: string;
+
+            /** FenceTenantRequest fence. */
+            fence?: (raft.v1.TenantFence.$Properties|null);
+
+            /**
+             * Encodes the specified FenceTenantRequest message. Does not implicitly {@link raft.v1.FenceTenantRequest.verify|verify} messages.
+             * @param message FenceTenantRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.FenceTenantRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FenceTenantRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.FenceTenantRequest & raft.v1.FenceTenantRequest.$Shape} FenceTenantRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.FenceTenantRequest & raft.v1.FenceTenantRequest.$Shape;
+        }
+
+        namespace FenceTenantRequest {
+
+            /** Properties of a FenceTenantRequest. */
+            interface $Properties {
+
+                /** FenceTenantRequest keyPrefix */
+                keyPrefix?: (string|null);
+
+                /** FenceTenantRequest fence */
+                fence?: (raft.v1.TenantFence.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FenceTenantRequest. */
+            type $Shape = raft.v1.FenceTenantRequest.$Properties;
+        }
+
+        /**
+         * Properties of a FenceTenantResponse.
+         * @deprecated Use raft.v1.FenceTenantResponse.$Properties instead.
+         */
+        interface IFenceTenantResponse extends raft.v1.FenceTenantResponse.$Properties {
+        }
+
+        /** Represents a FenceTenantResponse. */
+        class FenceTenantResponse {
+
+            /**
+             * Constructs a new FenceTenantResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.FenceTenantResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Encodes the specified FenceTenantResponse message. Does not implicitly {@link raft.v1.FenceTenantResponse.verify|verify} messages.
+             * @param message FenceTenantResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.FenceTenantResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FenceTenantResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.FenceTenantResponse & raft.v1.FenceTenantResponse.$Shape} FenceTenantResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.FenceTenantResponse & raft.v1.FenceTenantResponse.$Shape;
+        }
+
+        namespace FenceTenantResponse {
+
+            /** Properties of a FenceTenantResponse. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FenceTenantResponse. */
+            type $Shape = raft.v1.FenceTenantResponse.$Properties;
+        }
+
+        /**
+         * Properties of a TenantFence.
+         * @deprecated Use raft.v1.TenantFence.$Properties instead.
+         */
+        interface ITenantFence extends raft.v1.TenantFence.$Properties {
+        }
+
+        /** Represents a TenantFence. */
+        class TenantFence {
+
+            /**
+             * Constructs a new TenantFence.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.TenantFence.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TenantFence name. */
+            name: string;
+
+            /** TenantFence mark. */
+            mark: number;
+
+            /** TenantFence number. */
+            number: number;
+
+            /** TenantFence targetClusterId. */
+            targetClusterId: number;
+
+            /** TenantFence targetKeyPrefix. */
+            targetKeyPrefix: string;
+
+            /**
+             * Encodes the specified TenantFence message. Does not implicitly {@link raft.v1.TenantFence.verify|verify} messages.
+             * @param message TenantFence message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.TenantFence.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TenantFence message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.TenantFence & raft.v1.TenantFence.$Shape} TenantFence
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.TenantFence & raft.v1.TenantFence.$Shape;
+        }
+
+        namespace TenantFence {
+
+            /** Properties of a TenantFence. */
+            interface $Properties {
+
+                /** TenantFence name */
+                name?: (string|null);
+
+                /** TenantFence mark */
+                mark?: (number|null);
+
+                /** TenantFence number */
+                number?: (number|null);
+
+                /** TenantFence targetClusterId */
+                targetClusterId?: (number|null);
+
+                /** TenantFence targetKeyPrefix */
+                targetKeyPrefix?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TenantFence. */
+            type $Shape = raft.v1.TenantFence.$Properties;
+        }
+
+        /**
          * Properties of a ListUsersRequest.
          * @deprecated Use raft.v1.ListUsersRequest.$Properties instead.
          */
@@ -16238,6 +16439,9 @@ export namespace raft {
             /** ListUsersResponse metricsIds. */
             metricsIds: raft.v1.MetricsId.$Properties[];
 
+            /** ListUsersResponse usersCopy. */
+            usersCopy?: (raft.v1.UsersCopy.$Properties|null);
+
             /**
              * Encodes the specified ListUsersResponse message. Does not implicitly {@link raft.v1.ListUsersResponse.verify|verify} messages.
              * @param message ListUsersResponse message or plain object to encode
@@ -16277,12 +16481,78 @@ export namespace raft {
                 /** ListUsersResponse metricsIds */
                 metricsIds?: (raft.v1.MetricsId.$Properties[]|null);
 
+                /** ListUsersResponse usersCopy */
+                usersCopy?: (raft.v1.UsersCopy.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ListUsersResponse. */
             type $Shape = raft.v1.ListUsersResponse.$Properties;
+        }
+
+        /**
+         * Properties of a UsersCopy.
+         * @deprecated Use raft.v1.UsersCopy.$Properties instead.
+         */
+        interface IUsersCopy extends raft.v1.UsersCopy.$Properties {
+        }
+
+        /** Represents a UsersCopy. */
+        class UsersCopy {
+
+            /**
+             * Constructs a new UsersCopy.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.UsersCopy.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UsersCopy id. */
+            id: string;
+
+            /** UsersCopy isInherited. */
+            isInherited: boolean;
+
+            /**
+             * Encodes the specified UsersCopy message. Does not implicitly {@link raft.v1.UsersCopy.verify|verify} messages.
+             * @param message UsersCopy message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.UsersCopy.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UsersCopy message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.UsersCopy & raft.v1.UsersCopy.$Shape} UsersCopy
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.UsersCopy & raft.v1.UsersCopy.$Shape;
+        }
+
+        namespace UsersCopy {
+
+            /** Properties of a UsersCopy. */
+            interface $Properties {
+
+                /** UsersCopy id */
+                id?: (string|null);
+
+                /** UsersCopy isInherited */
+                isInherited?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UsersCopy. */
+            type $Shape = raft.v1.UsersCopy.$Properties;
         }
 
         /**
@@ -16463,6 +16733,12 @@ export namespace raft {
             /** TenantStatus metricsId. */
             metricsId: string;
 
+            /** TenantStatus fence. */
+            fence?: (raft.v1.TenantFence.$Properties|null);
+
+            /** TenantStatus gateAttempt. */
+            gateAttempt: number;
+
             /**
              * Encodes the specified TenantStatus message. Does not implicitly {@link raft.v1.TenantStatus.verify|verify} messages.
              * @param message TenantStatus message or plain object to encode
@@ -16507,6 +16783,12 @@ export namespace raft {
 
                 /** TenantStatus metricsId */
                 metricsId?: (string|null);
+
+                /** TenantStatus fence */
+                fence?: (raft.v1.TenantFence.$Properties|null);
+
+                /** TenantStatus gateAttempt */
+                gateAttempt?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -38337,6 +38337,7 @@ export const raft = $root.raft = (() => {
              * @property {string|null} [password] PutUserRequest password
              * @property {number|null} [previousPasswordUntilSeconds] PutUserRequest previousPasswordUntilSeconds
              * @property {raft.v1.TenantOwner.$Properties|null} [owner] PutUserRequest owner
+             * @property {raft.v1.UsersCopy.$Properties|null} [usersCopy] PutUserRequest usersCopy
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -38401,6 +38402,14 @@ export const raft = $root.raft = (() => {
             PutUserRequest.prototype.owner = null;
 
             /**
+             * PutUserRequest usersCopy.
+             * @member {raft.v1.UsersCopy.$Properties|null|undefined} usersCopy
+             * @memberof raft.v1.PutUserRequest
+             * @instance
+             */
+            PutUserRequest.prototype.usersCopy = null;
+
+            /**
              * Encodes the specified PutUserRequest message. Does not implicitly {@link raft.v1.PutUserRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.PutUserRequest
@@ -38424,6 +38433,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.previousPasswordUntilSeconds);
                 if (message.owner != null && $Object.hasOwnProperty.call(message, "owner"))
                     $root.raft.v1.TenantOwner.encode(message.owner, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.usersCopy != null && $Object.hasOwnProperty.call(message, "usersCopy"))
+                    $root.raft.v1.UsersCopy.encode(message.usersCopy, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -38496,6 +38507,12 @@ export const raft = $root.raft = (() => {
                             if (wireType !== 2)
                                 break;
                             message.owner = $root.raft.v1.TenantOwner.decode(reader, reader.size(), $undefined, _depth + 1, message.owner);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.usersCopy = $root.raft.v1.UsersCopy.decode(reader, reader.size(), $undefined, _depth + 1, message.usersCopy);
                             continue;
                         }
                     }
@@ -39921,6 +39938,488 @@ export const raft = $root.raft = (() => {
             return SuspendTenantResponse;
         })();
 
+        v1.FenceTenantRequest = (function() {
+
+            /**
+             * Properties of a FenceTenantRequest.
+             * @typedef {Object} raft.v1.FenceTenantRequest.$Properties
+             * @property {string|null} [keyPrefix] FenceTenantRequest keyPrefix
+             * @property {raft.v1.TenantFence.$Properties|null} [fence] FenceTenantRequest fence
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a FenceTenantRequest.
+             * @memberof raft.v1
+             * @interface IFenceTenantRequest
+             * @augments raft.v1.FenceTenantRequest.$Properties
+             * @deprecated Use raft.v1.FenceTenantRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a FenceTenantRequest.
+             * @typedef {raft.v1.FenceTenantRequest.$Properties} raft.v1.FenceTenantRequest.$Shape
+             */
+
+            /**
+             * Constructs a new FenceTenantRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a FenceTenantRequest.
+             * @constructor
+             * @param {raft.v1.FenceTenantRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const FenceTenantRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * FenceTenantRequest keyPrefix.
+             * @member {string} keyPrefix
+             * @memberof raft.v1.FenceTenantRequest
+             * @instance
+             */
+            FenceTenantRequest.prototype.keyPrefix = "";
+
+            /**
+             * FenceTenantRequest fence.
+             * @member {raft.v1.TenantFence.$Properties|null|undefined} fence
+             * @memberof raft.v1.FenceTenantRequest
+             * @instance
+             */
+            FenceTenantRequest.prototype.fence = null;
+
+            /**
+             * Encodes the specified FenceTenantRequest message. Does not implicitly {@link raft.v1.FenceTenantRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.FenceTenantRequest
+             * @static
+             * @param {raft.v1.FenceTenantRequest.$Properties} message FenceTenantRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FenceTenantRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.keyPrefix != null && $Object.hasOwnProperty.call(message, "keyPrefix") && message.keyPrefix !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.keyPrefix);
+                if (message.fence != null && $Object.hasOwnProperty.call(message, "fence"))
+                    $root.raft.v1.TenantFence.encode(message.fence, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a FenceTenantRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.FenceTenantRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.FenceTenantRequest & raft.v1.FenceTenantRequest.$Shape} FenceTenantRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FenceTenantRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.FenceTenantRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.keyPrefix = value;
+                            else
+                                delete message.keyPrefix;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.fence = $root.raft.v1.TenantFence.decode(reader, reader.size(), $undefined, _depth + 1, message.fence);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FenceTenantRequest;
+        })();
+
+        v1.FenceTenantResponse = (function() {
+
+            /**
+             * Properties of a FenceTenantResponse.
+             * @typedef {Object} raft.v1.FenceTenantResponse.$Properties
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a FenceTenantResponse.
+             * @memberof raft.v1
+             * @interface IFenceTenantResponse
+             * @augments raft.v1.FenceTenantResponse.$Properties
+             * @deprecated Use raft.v1.FenceTenantResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a FenceTenantResponse.
+             * @typedef {raft.v1.FenceTenantResponse.$Properties} raft.v1.FenceTenantResponse.$Shape
+             */
+
+            /**
+             * Constructs a new FenceTenantResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a FenceTenantResponse.
+             * @constructor
+             * @param {raft.v1.FenceTenantResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const FenceTenantResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Encodes the specified FenceTenantResponse message. Does not implicitly {@link raft.v1.FenceTenantResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.FenceTenantResponse
+             * @static
+             * @param {raft.v1.FenceTenantResponse.$Properties} message FenceTenantResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FenceTenantResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a FenceTenantResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.FenceTenantResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.FenceTenantResponse & raft.v1.FenceTenantResponse.$Shape} FenceTenantResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FenceTenantResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.FenceTenantResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FenceTenantResponse;
+        })();
+
+        v1.TenantFence = (function() {
+
+            /**
+             * Properties of a TenantFence.
+             * @typedef {Object} raft.v1.TenantFence.$Properties
+             * @property {string|null} [name] TenantFence name
+             * @property {number|null} [mark] TenantFence mark
+             * @property {number|null} [number] TenantFence number
+             * @property {number|null} [targetClusterId] TenantFence targetClusterId
+             * @property {string|null} [targetKeyPrefix] TenantFence targetKeyPrefix
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a TenantFence.
+             * @memberof raft.v1
+             * @interface ITenantFence
+             * @augments raft.v1.TenantFence.$Properties
+             * @deprecated Use raft.v1.TenantFence.$Properties instead.
+             */
+
+            /**
+             * Shape of a TenantFence.
+             * @typedef {raft.v1.TenantFence.$Properties} raft.v1.TenantFence.$Shape
+             */
+
+            /**
+             * Constructs a new TenantFence.
+             * @memberof raft.v1
+             * @classdesc Represents a TenantFence.
+             * @constructor
+             * @param {raft.v1.TenantFence.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const TenantFence = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * TenantFence name.
+             * @member {string} name
+             * @memberof raft.v1.TenantFence
+             * @instance
+             */
+            TenantFence.prototype.name = "";
+
+            /**
+             * TenantFence mark.
+             * @member {number} mark
+             * @memberof raft.v1.TenantFence
+             * @instance
+             */
+            TenantFence.prototype.mark = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * TenantFence number.
+             * @member {number} number
+             * @memberof raft.v1.TenantFence
+             * @instance
+             */
+            TenantFence.prototype.number = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * TenantFence targetClusterId.
+             * @member {number} targetClusterId
+             * @memberof raft.v1.TenantFence
+             * @instance
+             */
+            TenantFence.prototype.targetClusterId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * TenantFence targetKeyPrefix.
+             * @member {string} targetKeyPrefix
+             * @memberof raft.v1.TenantFence
+             * @instance
+             */
+            TenantFence.prototype.targetKeyPrefix = "";
+
+            /**
+             * Encodes the specified TenantFence message. Does not implicitly {@link raft.v1.TenantFence.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.TenantFence
+             * @static
+             * @param {raft.v1.TenantFence.$Properties} message TenantFence message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            TenantFence.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.mark != null && $Object.hasOwnProperty.call(message, "mark") && (typeof message.mark === "object" ? message.mark.low || message.mark.high : message.mark !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.mark);
+                if (message.number != null && $Object.hasOwnProperty.call(message, "number") && (typeof message.number === "object" ? message.number.low || message.number.high : message.number !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.number);
+                if (message.targetClusterId != null && $Object.hasOwnProperty.call(message, "targetClusterId") && (typeof message.targetClusterId === "object" ? message.targetClusterId.low || message.targetClusterId.high : message.targetClusterId !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.targetClusterId);
+                if (message.targetKeyPrefix != null && $Object.hasOwnProperty.call(message, "targetKeyPrefix") && message.targetKeyPrefix !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.targetKeyPrefix);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a TenantFence message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.TenantFence
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.TenantFence & raft.v1.TenantFence.$Shape} TenantFence
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            TenantFence.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.TenantFence();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.mark = value;
+                            else
+                                delete message.mark;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.number = value;
+                            else
+                                delete message.number;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.targetClusterId = value;
+                            else
+                                delete message.targetClusterId;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.targetKeyPrefix = value;
+                            else
+                                delete message.targetKeyPrefix;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return TenantFence;
+        })();
+
         v1.ListUsersRequest = (function() {
 
             /**
@@ -40087,6 +40586,7 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.UserLimits.$Properties|null} [defaultLimits] ListUsersResponse defaultLimits
              * @property {raft.v1.LoginStatus.$Properties|null} [login] ListUsersResponse login
              * @property {Array.<raft.v1.MetricsId.$Properties>|null} [metricsIds] ListUsersResponse metricsIds
+             * @property {raft.v1.UsersCopy.$Properties|null} [usersCopy] ListUsersResponse usersCopy
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -40162,6 +40662,14 @@ export const raft = $root.raft = (() => {
             ListUsersResponse.prototype.metricsIds = $util.emptyArray;
 
             /**
+             * ListUsersResponse usersCopy.
+             * @member {raft.v1.UsersCopy.$Properties|null|undefined} usersCopy
+             * @memberof raft.v1.ListUsersResponse
+             * @instance
+             */
+            ListUsersResponse.prototype.usersCopy = null;
+
+            /**
              * Encodes the specified ListUsersResponse message. Does not implicitly {@link raft.v1.ListUsersResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.ListUsersResponse
@@ -40190,6 +40698,8 @@ export const raft = $root.raft = (() => {
                 if (message.metricsIds != null && message.metricsIds.length)
                     for (let i = 0; i < message.metricsIds.length; ++i)
                         $root.raft.v1.MetricsId.encode(message.metricsIds[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.usersCopy != null && $Object.hasOwnProperty.call(message, "usersCopy"))
+                    $root.raft.v1.UsersCopy.encode(message.usersCopy, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -40270,6 +40780,12 @@ export const raft = $root.raft = (() => {
                             message.metricsIds.push($root.raft.v1.MetricsId.decode(reader, reader.size(), $undefined, _depth + 1));
                             continue;
                         }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.usersCopy = $root.raft.v1.UsersCopy.decode(reader, reader.size(), $undefined, _depth + 1, message.usersCopy);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -40288,6 +40804,162 @@ export const raft = $root.raft = (() => {
             };
 
             return ListUsersResponse;
+        })();
+
+        v1.UsersCopy = (function() {
+
+            /**
+             * Properties of a UsersCopy.
+             * @typedef {Object} raft.v1.UsersCopy.$Properties
+             * @property {string|null} [id] UsersCopy id
+             * @property {boolean|null} [isInherited] UsersCopy isInherited
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a UsersCopy.
+             * @memberof raft.v1
+             * @interface IUsersCopy
+             * @augments raft.v1.UsersCopy.$Properties
+             * @deprecated Use raft.v1.UsersCopy.$Properties instead.
+             */
+
+            /**
+             * Shape of a UsersCopy.
+             * @typedef {raft.v1.UsersCopy.$Properties} raft.v1.UsersCopy.$Shape
+             */
+
+            /**
+             * Constructs a new UsersCopy.
+             * @memberof raft.v1
+             * @classdesc Represents a UsersCopy.
+             * @constructor
+             * @param {raft.v1.UsersCopy.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const UsersCopy = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * UsersCopy id.
+             * @member {string} id
+             * @memberof raft.v1.UsersCopy
+             * @instance
+             */
+            UsersCopy.prototype.id = "";
+
+            /**
+             * UsersCopy isInherited.
+             * @member {boolean} isInherited
+             * @memberof raft.v1.UsersCopy
+             * @instance
+             */
+            UsersCopy.prototype.isInherited = false;
+
+            /**
+             * Encodes the specified UsersCopy message. Does not implicitly {@link raft.v1.UsersCopy.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.UsersCopy
+             * @static
+             * @param {raft.v1.UsersCopy.$Properties} message UsersCopy message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            UsersCopy.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.isInherited != null && $Object.hasOwnProperty.call(message, "isInherited") && message.isInherited !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isInherited);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a UsersCopy message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.UsersCopy
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.UsersCopy & raft.v1.UsersCopy.$Shape} UsersCopy
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            UsersCopy.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.UsersCopy();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isInherited = value;
+                            else
+                                delete message.isInherited;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return UsersCopy;
         })();
 
         v1.MetricsId = (function() {
@@ -40654,6 +41326,8 @@ export const raft = $root.raft = (() => {
              * @property {string|null} [closedAs] TenantStatus closedAs
              * @property {Array.<string>|null} [closedReasons] TenantStatus closedReasons
              * @property {string|null} [metricsId] TenantStatus metricsId
+             * @property {raft.v1.TenantFence.$Properties|null} [fence] TenantStatus fence
+             * @property {number|null} [gateAttempt] TenantStatus gateAttempt
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -40743,6 +41417,22 @@ export const raft = $root.raft = (() => {
             TenantStatus.prototype.metricsId = "";
 
             /**
+             * TenantStatus fence.
+             * @member {raft.v1.TenantFence.$Properties|null|undefined} fence
+             * @memberof raft.v1.TenantStatus
+             * @instance
+             */
+            TenantStatus.prototype.fence = null;
+
+            /**
+             * TenantStatus gateAttempt.
+             * @member {number} gateAttempt
+             * @memberof raft.v1.TenantStatus
+             * @instance
+             */
+            TenantStatus.prototype.gateAttempt = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified TenantStatus message. Does not implicitly {@link raft.v1.TenantStatus.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.TenantStatus
@@ -40773,6 +41463,10 @@ export const raft = $root.raft = (() => {
                         writer.uint32(/* id 6, wireType 2 =*/50).string(message.closedReasons[i]);
                 if (message.metricsId != null && $Object.hasOwnProperty.call(message, "metricsId") && message.metricsId !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.metricsId);
+                if (message.fence != null && $Object.hasOwnProperty.call(message, "fence"))
+                    $root.raft.v1.TenantFence.encode(message.fence, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
+                if (message.gateAttempt != null && $Object.hasOwnProperty.call(message, "gateAttempt") && (typeof message.gateAttempt === "object" ? message.gateAttempt.low || message.gateAttempt.high : message.gateAttempt !== 0))
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.gateAttempt);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -40877,6 +41571,21 @@ export const raft = $root.raft = (() => {
                                 message.metricsId = value;
                             else
                                 delete message.metricsId;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.fence = $root.raft.v1.TenantFence.decode(reader, reader.size(), $undefined, _depth + 1, message.fence);
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.gateAttempt = value;
+                            else
+                                delete message.gateAttempt;
                             continue;
                         }
                     }

@@ -77,6 +77,8 @@ export interface RaftUserStatus {
   readonly copiedPassword?: {
     /** At a standby, it is Absent until the primary has had this user, and then Following. After the promotion, it is Held while the password in the Secret is not used, and then Settled. */
     readonly state: "Absent" | "Following" | "Held" | "Settled";
+    /** Identifies the last mirror that had copied the users when the password became Settled. Another mirror unsettles it. */
+    readonly copyID?: string;
     /** Identifies the last copied password that the Secret has also had. */
     readonly knownID?: string;
     /** Identifies the password that is not used, without revealing it. */
@@ -85,6 +87,26 @@ export interface RaftUserStatus {
     readonly generation?: number;
     /** The time of the copied revocation with which that generation began. */
     readonly validFrom?: string;
+  };
+  /** Records that the tenant has moved to another cluster, so that the operator can close it again after a restore. It is removed when the fence is lifted. */
+  readonly fence?: {
+    /** The id of the cluster in which the fence was last seen. */
+    readonly clusterID: string;
+    /** How often the tenant had been closed or opened by then. A lower number shows that the cluster has gone back to older data. */
+    readonly attempt: number;
+    /** The mirror that has raised the fence, if the cluster reports it. */
+    readonly mirror?: {
+      /** The name of the mirror. */
+      readonly name: string;
+      /** The number by which the mirror recognizes its own fences. */
+      readonly mark: number;
+      /** Tells this fence from the mirror's earlier ones. */
+      readonly number: number;
+      /** The cluster to which the tenant has moved, as in the headers of etcd's responses, or 0 if it is unknown. */
+      readonly targetClusterID: number;
+      /** The key prefix of the tenant in that cluster. It is empty if the tenant has moved to a whole cluster. */
+      readonly targetKeyPrefix: string;
+    };
   };
   /** True if a release before 0.6.0 has derived the password from the admin token. Raise `spec.authentication.generation` to get a random one. */
   readonly hasDerivedPassword?: boolean;

@@ -20,6 +20,7 @@ import { prefixBounds, toKeyBounds } from "../../state-machine/kv/rows/key-bound
 import { assert } from "../../utils/assert.ts";
 import { CLUSTER } from "../../model/caller.ts";
 import {
+  type Closure,
   closureOf,
   entriesFor,
   isClosedFor,
@@ -28,15 +29,17 @@ import {
 } from "../../model/closure.ts";
 import { WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
 import type { TenantOwner } from "../../model/tenant-owner.ts";
+import { usersCopyOf } from "../../model/users-copy.ts";
 import { passwordIdOf } from "../auth/password-hashes.ts";
 import { Passwords } from "../auth/passwords.ts";
 import { proposeLargeDeletion } from "../kv/large-deletions.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { type ProposedCommand, proposeCommand } from "../propose-command.ts";
-import { ResponseHeaders } from "../response-header.ts";
+import { etcdClusterId, ResponseHeaders } from "../response-header.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { afterWrite, rejectionError, toRaftStatus } from "../status.ts";
 import type { MetricsIds } from "../tenants/metrics-ids.ts";
+import { checkFence, toFenceMessage } from "../tenants/fence-messages.ts";
 import {
   checkLimits,
   checkManagedUser,
@@ -104,6 +107,10 @@ export function createManagedUsersService(dependencies: ManagedUsersDependencies
         async (request, context) => await service.suspend(request, context),
       ),
       unaryMethod(
+        MANAGED_USERS.FenceTenant,
+        async (request, context) => await service.fence(request, context),
+      ),
+      unaryMethod(
         MANAGED_USERS.ListUsers,
         async (request, context) => await service.list(request, context),
       ),
@@ -135,6 +142,11 @@ class ManagedUsersService {
       prefix: checkPrefix(access.kind === "tenant" ? access.prefix : "", "user.key_prefix"),
     };
     const hash = await this.#hashOf({ name, password: request.password }, context);
+    const { usersCopy } = request;
+    if (usersCopy && (usersCopy.id ?? "") !== this.#usersCopyIn(await this.#read(context)).id) {
+      const message = "a mirror has replaced the users since they were listed: list them again";
+      throw new RpcError(RPC_CODE.UNAVAILABLE, message);
+    }
     // The tenant is closed before its owner or user changes, so an interrupted call leaks nothing.
     if (claim && isForeignTo(claim.owner, await this.#read(context), claim.prefix)) {
       await this.#setReason({ space: claim.prefix, reason: "foreign", holds: true }, context);
@@ -248,11 +260,30 @@ class ManagedUsersService {
     },
     context: RpcContext,
   ): Promise<void> {
+    await this.#changeClosure(space, (present) => withReason(present, reason, holds), context);
+  }
+
+  async fence(request: raft.v1.FenceTenantRequest, context: RpcContext): Promise<object> {
+    const space = checkPrefix(request.keyPrefix, "key_prefix");
+    const fence = request.fence ? checkFence(request.fence) : null;
+    const fenced = (present: Closure): Closure =>
+      present.reasons.includes("fenced") || present.reasons.includes("copying")
+        ? present
+        : { ...withReason(present, "fenced", true), fence };
+    await this.#changeClosure(space, fenced, context);
+    return {};
+  }
+
+  async #changeClosure(
+    space: string,
+    change: (present: Closure) => Closure,
+    context: RpcContext,
+  ): Promise<void> {
     const gate = (await this.#read(context)).gateOf(space);
     const present = closureOf(gate);
-    const wanted = withReason(present, reason, holds);
+    const wanted = change(present);
     const isStored = storedClosure(wanted).state === gate.state;
-    if (present.reasons.includes(reason) === holds && isStored) {
+    if (present.reasons.join() === wanted.reasons.join() && isStored) {
       return;
     }
     // These reasons end no copy, so each takes one entry, and only a copy has steps.
@@ -332,7 +363,8 @@ class ManagedUsersService {
         const bytes = machine.storedBytes(keyPrefix);
         const userName = userOf.get(keyPrefix) ?? "";
         const gate = state.gateOf(keyPrefix);
-        const closedReasons = [...closureOf(gate).reasons];
+        const { reasons, fence } = closureOf(gate);
+        const closedReasons = [...reasons];
         const closedAs = closedReasons.join() === "suspended" ? "suspended" : gate.state;
         const closed = gate.state === "open" ? {} : { closedAs };
         return {
@@ -342,6 +374,8 @@ class ManagedUsersService {
           isCounted: bytes !== null,
           closedReasons,
           metricsId: metricsIds.ofTenant(keyPrefix) ?? "",
+          fence: fence && toFenceMessage(fence),
+          gateAttempt: gate.attempt,
           ...closed,
         };
       }),
@@ -351,7 +385,17 @@ class ManagedUsersService {
       }),
       defaultLimits: state.defaultLimits,
       login: wanted === "" ? null : await this.#loginOf(request, state, context),
+      usersCopy: this.#usersCopyIn(state),
     };
+  }
+
+  #usersCopyIn(state: AuthState): { readonly id: string; readonly isInherited: boolean } {
+    const copy = usersCopyOf(state.gateOf(WHOLE_KEYSPACE));
+    if (copy === null) {
+      return { id: "", isInherited: false };
+    }
+    const own = etcdClusterId(runningKv(this.#dependencies.access).node.status().clusterId);
+    return { id: String(copy.mark), isInherited: copy.clusterId !== own };
   }
 
   async #loginOf(

@@ -55,6 +55,21 @@ export interface ListedTenant {
   readonly metricsId?: string;
 }
 
+/** Says which mirror has fenced a tenant. users.proto explains the fields. */
+export interface TenantFence {
+  readonly name: string;
+  readonly mark: number;
+  readonly number: number;
+  readonly targetClusterID: number;
+  readonly targetKeyPrefix: string;
+}
+
+/** Identifies the last mirror that has replaced the users. users.proto explains the fields. */
+export interface UsersCopy {
+  readonly id: string;
+  readonly isInherited: boolean;
+}
+
 type ClosedFields = Pick<ListedTenant, "closedAs" | "closedReasons">;
 
 /** What a cluster knows of a user that the operator manages. */
@@ -72,6 +87,13 @@ export interface StoredUser extends ClosedFields {
   readonly storedBytes: number | null;
   /** The user's key prefix. It is absent unless the user is a tenant. */
   readonly keyPrefix?: string;
+  /** How often the user's tenant was closed or opened. Members of 0.7.0 do not report it. */
+  readonly gateAttempt?: number;
+  readonly fence?: TenantFence;
+  /** True if the user exists, but has neither a password nor certificates to log in with. */
+  readonly isLocked?: boolean;
+  /** Members of 0.7.0 do not report it. */
+  readonly usersCopy?: UsersCopy;
   /** The user's id in the metrics. It is absent if they show the names. */
   readonly metricsId?: string;
   /** What the user may do. It is absent unless the user exists. */
@@ -124,16 +146,25 @@ export interface UserAdmin {
   listRetained(target: AdminTarget, options: AdminCallOptions): Promise<readonly string[]>;
   /**
    * Creates or updates a managed user. If this changes the password, the previous one stays valid
-   * until `previousUntilMs`.
+   * until `previousUntilMs`. The call fails if `usersCopy` is no longer the cluster's.
    */
   putUser(
     target: AdminTarget,
-    put: { readonly user: ManagedUser; readonly previousUntilMs: number },
+    put: {
+      readonly user: ManagedUser;
+      readonly previousUntilMs: number;
+      readonly usersCopy?: UsersCopy | undefined;
+    },
     options: AdminCallOptions,
   ): Promise<void>;
   suspendTenant(
     target: AdminTarget,
     wish: { readonly keyPrefix: string; readonly isSuspended: boolean },
+    options: AdminCallOptions,
+  ): Promise<void>;
+  fenceTenant(
+    target: AdminTarget,
+    wish: { readonly keyPrefix: string; readonly mirror: TenantFence | null },
     options: AdminCallOptions,
   ): Promise<void>;
   /**
@@ -236,7 +267,7 @@ export class UserAdminClient implements UserAdmin {
     { password = "", ...options }: ReadUserOptions,
   ): Promise<StoredUser> {
     const request = { name, password };
-    const { users, tenants, login, metricsIds } = await this.#call(
+    const { users, tenants, login, metricsIds, usersCopy } = await this.#call(
       target,
       MANAGED_USERS.ListUsers,
       request,
@@ -251,9 +282,12 @@ export class UserAdminClient implements UserAdmin {
       validFromMs: (user?.certificatesNotBeforeSeconds ?? 0) * 1000,
       storedBytes: tenant?.isCounted === true ? (tenant.storedBytes ?? 0) : null,
       ...(tenant === undefined ? {} : { keyPrefix: tenant.keyPrefix ?? "" }),
+      ...(tenant && usersCopy && gateFieldsOf(new v1.TenantStatus(tenant))),
       ...closedFieldsOf(tenant ?? {}),
       ...(user && { declared: declarationOf(new v1.ManagedUser(user)) }),
       ...(login && { login: new v1.LoginStatus(login) }),
+      ...(user && login && !user.acceptsCertificates && !login.passwordId && { isLocked: true }),
+      ...(usersCopy && { usersCopy: new v1.UsersCopy(usersCopy) }),
     };
   }
 
@@ -266,7 +300,7 @@ export class UserAdminClient implements UserAdmin {
 
   async putUser(
     target: AdminTarget,
-    { user, previousUntilMs }: Parameters<UserAdmin["putUser"]>[1],
+    { user, previousUntilMs, usersCopy }: Parameters<UserAdmin["putUser"]>[1],
     options: AdminCallOptions,
   ): Promise<void> {
     const { access, ranges, password, validFromMs, isLocked = false, owner = null, ...same } = user;
@@ -281,6 +315,7 @@ export class UserAdminClient implements UserAdmin {
         revocation: String(validFromSeconds),
       },
       owner,
+      usersCopy: usersCopy ? { id: usersCopy.id } : null,
       password: password ?? "",
       previousPasswordUntilSeconds: Math.floor(previousUntilMs / 1000),
     };
@@ -304,6 +339,15 @@ export class UserAdminClient implements UserAdmin {
     await this.#call(target, MANAGED_USERS.SuspendTenant, wish, options);
   }
 
+  async fenceTenant(
+    target: AdminTarget,
+    { keyPrefix, mirror }: Parameters<UserAdmin["fenceTenant"]>[1],
+    options: AdminCallOptions,
+  ): Promise<void> {
+    const fence = mirror && { ...mirror, targetClusterId: mirror.targetClusterID };
+    await this.#call(target, MANAGED_USERS.FenceTenant, { keyPrefix, fence }, options);
+  }
+
   async deleteUser(
     target: AdminTarget,
     name: string,
@@ -321,6 +365,18 @@ export class UserAdminClient implements UserAdmin {
   ): Promise<void> {
     await this.#call(target, MANAGED_USERS.DeleteTenantData, { keyPrefix }, options);
   }
+}
+
+function gateFieldsOf({
+  gateAttempt,
+  fence,
+}: raft.v1.TenantStatus): Pick<StoredUser, "gateAttempt" | "fence"> {
+  if (!fence) {
+    return { gateAttempt };
+  }
+  const { name, mark, number, targetClusterId, targetKeyPrefix } = new v1.TenantFence(fence);
+  const mirror = { name, mark, number, targetClusterID: targetClusterId, targetKeyPrefix };
+  return { gateAttempt, fence: mirror };
 }
 
 function declarationOf(user: raft.v1.ManagedUser): NonNullable<StoredUser["declared"]> {

@@ -4,10 +4,10 @@
  * Secret has once held the copied password, or it has changed since the promotion.
  */
 import { createHmac } from "node:crypto";
-import { wasMirrorTarget } from "../crd/closed-cluster.ts";
+import type { StoredUser, UsersCopy } from "../admin/user-admin.ts";
+import { closureVersion, wasMirrorTarget } from "../crd/closed-cluster.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import { assignedPods, leaderOf } from "../members/identity.ts";
 import { passwordIn } from "./credentials.ts";
 import type { ReachedFacts, UserVerdict } from "./judge-user.ts";
 import type { RaftUser, RaftUserStatus } from "./raft-user.ts";
@@ -15,26 +15,43 @@ import { isStandby } from "./user-facts.ts";
 
 export type CopiedPassword = NonNullable<RaftUserStatus["copiedPassword"]>;
 
-const SETTLED: CopiedPassword = { state: "Settled" };
 const DIGITS = 16;
 
 /** Whether the user has a chosen password, while the cluster's may have come from a mirror. */
-export function mayHaveCopiedPassword(user: RaftUser, observation: ClusterObservation): boolean {
-  const isTarget = leaderOf(assignedPods(observation))?.node.closedAs === "target";
-  return (
-    user.spec.authentication.passwordSecretName !== undefined &&
-    (isTarget || isUnsettled(user, observation))
-  );
+export function mayHaveCopiedPassword(
+  user: RaftUser,
+  observation: ClusterObservation,
+  stored: StoredUser,
+): boolean {
+  if (user.spec.authentication.passwordSecretName === undefined) {
+    return false;
+  }
+  if (isStandby(observation, stored) || isKnownAsUnsettled(user)) {
+    return true;
+  }
+  const { id, isInherited } = usersCopyOf(observation, stored);
+  const known = user.status?.copiedPassword;
+  // A record that an earlier release has written names no copy, and holds for the present one.
+  const settledFor = known === undefined ? "" : (known.copyID ?? id);
+  // A restore locks the users of its backup, because their Secrets are newer.
+  const isRestored = isInherited && (!stored.exists || stored.isLocked === true);
+  return id !== "" && id !== settledFor && !isRestored;
 }
 
-/** A RaftUser that is new, or that an older operator has reconciled, has no record of its own. */
-function isUnsettled({ status }: RaftUser, observation: ClusterObservation): boolean {
-  if (status?.copiedPassword !== undefined) {
-    return status.copiedPassword.state !== "Settled";
-  }
-  const hasWaited =
-    status?.secretName === undefined || status.conditions?.[0]?.reason === "ClusterClosed";
-  return status?.followsPrimary === true || (hasWaited && wasMirrorTarget(observation.cluster));
+export function isKnownAsUnsettled({ status }: RaftUser): boolean {
+  return (status?.copiedPassword?.state ?? "Settled") !== "Settled";
+}
+
+/** If the members are too old to report it, the cluster's condition `Closed` has to do. */
+function usersCopyOf({ cluster }: ClusterObservation, { usersCopy }: StoredUser): UsersCopy {
+  const seen = wasMirrorTarget(cluster) ? closureVersion(cluster) : null;
+  return usersCopy ?? { id: seen ?? "", isInherited: false };
+}
+
+/** Says that the Secret is newer than whatever mirrors have finished copying by now. */
+function settled({ cluster: { observation }, leader: { stored } }: ReachedFacts): CopiedPassword {
+  const copyID = isStandby(observation, stored) ? "" : usersCopyOf(observation, stored).id;
+  return { state: "Settled", copyID };
 }
 
 /** Returns true while the user in the cluster is the one that a mirror has brought. */
@@ -47,13 +64,14 @@ export function copiedPasswordOf(facts: ReachedFacts): CopiedPassword | null {
   const { user, cluster, leader } = facts;
   const known = user.status?.copiedPassword;
   const follows = isStandby(cluster.observation, leader.stored);
-  const isChosen = user.spec.authentication.passwordSecretName !== undefined;
-  if (!isChosen || !(follows || isUnsettled(user, cluster.observation))) {
-    return known === undefined ? null : SETTLED;
+  if (!mayHaveCopiedPassword(user, cluster.observation, leader.stored)) {
+    // A user with other credentials needs the record too, in case it gets a chosen password later.
+    const record = settled(facts);
+    return known === undefined && record.copyID === "" ? null : record;
   }
   const before = known?.state === "Following" || known?.state === "Held" ? known : null;
   if (before === null && !leader.stored.exists && leader.wasDeleted !== true) {
-    return follows ? { state: "Absent" } : SETTLED;
+    return follows ? { state: "Absent" } : settled(facts);
   }
   // Without `login`, passwords cannot be compared, so the first one seen counts as the same.
   const isSame = leader.stored.login?.hasPassword ?? (before === null && leader.stored.exists);
@@ -81,7 +99,7 @@ function afterPromotion(
   const id = `${digest("")}${digest(password)}`;
   const hasChanged = heldID?.startsWith(digest("")) === true && heldID !== id;
   return hasChanged || copied.knownID === passwordIdIn(facts)
-    ? SETTLED
+    ? settled(facts)
     : { ...copied, state: "Held", heldID: id };
 }
 
@@ -108,7 +126,7 @@ function passwordIdIn({ leader: { stored } }: ReachedFacts): string {
 
 /** Returns why the chosen password is not put in force, now or at the promotion. */
 export function whyPasswordIsHeld(facts: ReachedFacts): UserVerdict | null {
-  const { state, knownID } = copiedPasswordOf(facts) ?? SETTLED;
+  const { state = "Settled", knownID } = copiedPasswordOf(facts) ?? {};
   if (state === "Settled" || state === "Absent" || knownID === passwordIdIn(facts)) {
     return null;
   }

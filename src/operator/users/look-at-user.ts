@@ -1,9 +1,9 @@
 import { HostError } from "../crd/host-error.ts";
 import { AdminError, type AdminTarget } from "../admin/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import type { UserAdmin } from "../admin/user-admin.ts";
+import type { StoredUser, UserAdmin } from "../admin/user-admin.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
-import { mayHaveCopiedPassword } from "./copied-password.ts";
+import { isKnownAsUnsettled, mayHaveCopiedPassword } from "./copied-password.ts";
 import { passwordIn } from "./credentials.ts";
 import { whyNotAllowed } from "./judge-user.ts";
 import {
@@ -112,13 +112,21 @@ async function askLeader(
   }
   try {
     const options = { deadlineMs: CALL_DEADLINE_MS, signal };
-    const mayBeCopied = mayHaveCopiedPassword(user, observation);
-    const password = mayBeCopied ? passwordIn(chosenPassword) : "";
-    const stored = await users.readUser(target, userNameOf(user), { ...options, password });
+    const read = (password: string): Promise<StoredUser> =>
+      users.readUser(target, userNameOf(user), { ...options, password });
+    // Comparing a password costs the leader a bcrypt hash, so it is only done where it is needed.
+    const first = isKnownAsUnsettled(user) ? null : await read("");
+    const stored =
+      first === null || mayHaveCopiedPassword(user, observation, first)
+        ? await read(passwordIn(chosenPassword))
+        : first;
+    // A RaftUser that is created after the promotion may take retained keys over, as anywhere else.
     const wasDeleted =
-      mayBeCopied &&
       !stored.exists &&
-      (isStandby(observation, stored) || user.status?.copiedPassword?.state === "Absent") &&
+      mayHaveCopiedPassword(user, observation, stored) &&
+      (isStandby(observation, stored) ||
+        isKnownAsUnsettled(user) ||
+        user.status?.credentials !== undefined) &&
       (await users.listRetained(target, options)).includes(keyPrefixOf(user) ?? "");
     // A user with a record of credentials was admitted earlier, even if a restore has lost it.
     const isNew = !stored.exists && user.status?.credentials === undefined;

@@ -2,7 +2,7 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import { ruleFor } from "../crd/tenant-rules.ts";
 import { capLimits, type SpecLimits, toUserLimits } from "../crd/user-limits.ts";
-import type { ManagedUser } from "../admin/user-admin.ts";
+import type { ManagedUser, StoredUser } from "../admin/user-admin.ts";
 import { closureVersion } from "../crd/closed-cluster.ts";
 import {
   type CredentialsRecord,
@@ -97,6 +97,6 @@ export function declaringResource({ command }: Pick<ManagedUser, "command">): Cl
  * Returns a text that changes whenever the cluster's users may have been replaced, so that they
  * have to be sent again. That happens in a restore or a recovery, and while a mirror copies them.
  */
-export function usersEpoch(cluster: RaftCluster): string {
-  return `${cluster.status?.clusterID} ${closureVersion(cluster)}`;
+export function usersEpoch(cluster: RaftCluster, stored: StoredUser | null): string {
+  return `${cluster.status?.clusterID} ${stored?.usersCopy?.id ?? closureVersion(cluster)}`;
 }

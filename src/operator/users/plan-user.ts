@@ -43,14 +43,15 @@ import {
 import { copiedPasswordOf, isCopied, whyPasswordIsHeld } from "./copied-password.ts";
 import { planWithdrawal } from "./plan-withdrawal.ts";
 import { planWithholding } from "./standby-rights.ts";
-import { dueSuspension, withClosure } from "./tenant-closure.ts";
+import { awaitsSuspension, dueSuspension, withClosure } from "./tenant-closure.ts";
+import { lostFence, planFence, type TriedFence, whyFenceIsMissing } from "./tenant-fence.ts";
 import { isStandby, sharesCertificates, type UserFacts } from "./user-facts.ts";
 import { buildUserSecret, type Login } from "./user-secret.ts";
 import { report, type UserStep } from "./user-step.ts";
 import { reportedBytes } from "./user-status.ts";
 import { isNameOnly, planRevocation, whyMoreThanName } from "./name-only.ts";
 
-export interface UserPlanContext {
+export interface UserPlanContext extends TriedFence {
   readonly nowMs: number;
   /**
    * Returns true if exactly this user definition was recently sent to the Raft cluster. The
@@ -82,8 +83,14 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
   if (reached.kind === "blocked") {
     return step;
   }
+  const fenceStep = planFence(reached.facts, context);
+  if (fenceStep !== null) {
+    return fenceStep;
+  }
   // A suspension comes after the steps that may take access away, and before any new credentials.
-  const isLate = step.kind === "writeSecret" || step.kind === "issue" || step.kind === "report";
+  const isLate =
+    ["writeSecret", "issue", "report"].includes(step.kind) ||
+    (step.kind === "putUser" && reached.facts.leader.stored.isLocked === true);
   if (isLate && context.rules === undefined && dueSuspension(reached.facts) !== null) {
     return { kind: "applyRules" };
   }
@@ -177,14 +184,23 @@ function planRecorded(
   }
   const { cluster } = observation;
   const { changeCommand: command, owner } = facts;
+  // A tenant can only be closed once it exists, so until then its user gets no credentials.
+  const isLocked =
+    lostFence(facts) !== null || (awaitsSuspension(facts) && !wanted.isSuspensionRefused);
   const managed = {
     ...managedUserOf(user, { cluster, record, password, command }),
     ...(owner && { owner }),
+    ...(isLocked && { password: null, isLocked }),
   };
-  // A cap may have come and gone since the user was sent.
-  return isDeepStrictEqual(stored.declared?.limits, managed.limits) && context.wasPut(managed)
-    ? planSecret(facts, wanted)
-    : { kind: "putUser", target, user: managed };
+  // Since the user was sent, a cap may have come and gone, or a restore may have locked it.
+  const isStored =
+    isDeepStrictEqual(stored.declared?.limits, managed.limits) &&
+    (isLocked || stored.isLocked !== true);
+  if (!isStored || !context.wasPut(managed)) {
+    return { kind: "putUser", target, user: managed };
+  }
+  const unfenced = whyFenceIsMissing(facts, context);
+  return unfenced === null ? planSecret(facts, wanted) : report(unfenced);
 }
 
 /**

@@ -12,6 +12,8 @@ export type { RaftUserSpec, RaftUserStatus };
  */
 export type CredentialsRecord = NonNullable<RaftUserStatus["credentials"]>;
 
+export type RecordedFence = NonNullable<RaftUserStatus["fence"]>;
+
 export interface RaftUser extends KubeObject {
   readonly metadata: KubeObject["metadata"] & { readonly namespace: string };
   readonly spec: RaftUserSpec;

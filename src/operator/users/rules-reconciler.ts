@@ -88,8 +88,12 @@ export class RulesReconciler implements Reconciler {
     const { observation } = found;
     const { cluster } = observation;
     const steadyMs = hasTenantRules(cluster) ? STEADY_MS : null;
-    if (cluster.spec.paused || leaderOf(assignedPods(observation))?.node.closedAs !== undefined) {
+    if (cluster.spec.paused) {
       return { outcome: null, requeueAfterMs: steadyMs };
+    }
+    // Even without rules, a standby may open with suspensions that have to end.
+    if (leaderOf(assignedPods(observation))?.node.closedAs !== undefined) {
+      return { outcome: null, requeueAfterMs: STEADY_MS };
     }
     const outcome = await this.#apply(observation, only, signal);
     if (outcome !== null && only === null) {

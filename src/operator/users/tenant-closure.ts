@@ -18,6 +18,14 @@ export function dueSuspension({ user, cluster, leader }: ReachedFacts): "begin" 
   return isSuspended ? "begin" : "end";
 }
 
+/** Whether a suspended tenant would be open if its user, which cannot log in yet, were sent. */
+export function awaitsSuspension(facts: ReachedFacts): boolean {
+  const { user, cluster, leader } = facts;
+  return leader.stored.exists
+    ? leader.stored.isLocked === true && dueSuspension(facts) === "begin"
+    : keyPrefixOf(user) !== null && ruleFor(user.metadata, cluster.observation.cluster).isSuspended;
+}
+
 /**
  * Adds each reason for which the tenant is closed. A user stays Ready during a move or a tenant
  * restore, because people and programs wait for that before they finish those.

@@ -19,6 +19,7 @@ import { CALL_DEADLINE_MS, lookAtUser, type LookDependencies } from "./look-at-u
 import { planUser, type UserPlanContext } from "./plan-user.ts";
 import { clusterKeyOf, keyPrefixOf, type RaftUser, userNameOf } from "./raft-user.ts";
 import type { RulesReconciler } from "./rules-reconciler.ts";
+import type { TriedFence } from "./tenant-fence.ts";
 import type { UserStep } from "./user-step.ts";
 import type { UserFacts } from "./user-facts.ts";
 import { buildUserSecret } from "./user-secret.ts";
@@ -45,7 +46,7 @@ const PUT_EVERY_MS = 600_000;
  * new one. A revocation ends it at once.
  */
 const PASSWORD_OVERLAP_MS = 24 * 3_600_000;
-const STEPS_MAX = 10;
+const STEPS_MAX = 14;
 const ALREADY_EXISTS: number = RPC_CODE.ALREADY_EXISTS;
 
 export interface UserReconcilerDependencies extends LookDependencies {
@@ -65,9 +66,9 @@ type Report = Extract<UserStep, { kind: "report" }>;
 type LastStep = Extract<UserStep, { kind: "report" | "nothing" }>;
 type Change = Exclude<UserStep, LastStep | { kind: "applyRules" }>;
 /** What one reconcile has already tried, so that a failure does not hold up its other steps. */
-type Tried = { -readonly [Name in "rules" | "refusal"]?: NonNullable<UserPlanContext[Name]> } & {
-  freshLook?: true;
-};
+type Tried = {
+  -readonly [Name in "rules" | "refusal" | keyof TriedFence]?: NonNullable<UserPlanContext[Name]>;
+} & { freshLook?: true };
 
 /**
  * Makes a user in a Raft cluster, and the Secret with its credentials, match a RaftUser. It
@@ -172,6 +173,14 @@ export class UserReconciler implements Reconciler {
       step.kind === "report" || step.kind === "nothing"
         ? step
         : await this.#attempt(facts, step, signal);
+    if (step.kind === "recordFence") {
+      tried.recordedFence = { fence: step.fence };
+      return null;
+    }
+    if (step.kind === "raiseFence" && last?.kind === "report" && !isPassing(last.verdict.reason)) {
+      tried.fenceRefusal = last.verdict.message;
+      return null;
+    }
     if (
       step.kind === "putUser" &&
       step.user.isLocked !== true &&
@@ -240,6 +249,13 @@ export class UserReconciler implements Reconciler {
         return await host.setFinalizer(user, true, signal);
       case "record":
         return await host.writeStatus(user, { ...user.status, ...step.fields }, signal);
+      case "recordFence": {
+        const { fence: _before, ...status } = user.status ?? {};
+        const { fence } = step;
+        return await host.writeStatus(user, { ...status, ...(fence && { fence }) }, signal);
+      }
+      case "raiseFence":
+        return await users.fenceTenant(step.target, step, { deadlineMs: CALL_DEADLINE_MS, signal });
       case "revokeLost": {
         const { secretName, ...status } = user.status ?? {};
         await host.writeStatus(user, { ...status, credentials: step.credentials }, signal);
@@ -287,7 +303,9 @@ export class UserReconciler implements Reconciler {
     signal: AbortSignal,
   ): Promise<void> {
     const { host, users, nowMs, onCreated } = this.#dependencies;
-    const put = { user, previousUntilMs: nowMs() + PASSWORD_OVERLAP_MS };
+    const before = facts.leader.kind === "answered" ? facts.leader.stored : null;
+    const previousUntilMs = nowMs() + PASSWORD_OVERLAP_MS;
+    const put = { user, previousUntilMs, usersCopy: before?.usersCopy };
     const key = keyText(facts.user.metadata);
     // Forget which user definition was last sent to the cluster before sending the new one. If this
     // call gets no response it may still take effect, and the remembered definition would then be
@@ -303,7 +321,6 @@ export class UserReconciler implements Reconciler {
       await users.putUser(target, put, options);
     });
     this.#put.set(key, { digest: digestOf(facts, user), atMs: nowMs() });
-    const before = facts.leader.kind === "answered" ? facts.leader.stored : null;
     if (before?.exists !== true) {
       host.recordEvent(facts.user, normalEvent("UserCreated", `created the user ${user.name}`));
       onCreated(clusterKeyOf(facts.user));
@@ -403,9 +420,10 @@ function reportRefusal(error: unknown): Report {
  * Returns a hash by which the operator recognizes that it has already sent this user definition to
  * the cluster. A leader of a newer release gets it again, because it may store more of it.
  */
-function digestOf({ cluster }: UserFacts, user: ManagedUser): string {
+function digestOf({ cluster, leader }: UserFacts, user: ManagedUser): string {
   const seen = cluster.kind === "found" ? cluster.observation : null;
-  const id = seen && [usersEpoch(seen.cluster), leaderOf(assignedPods(seen))?.node.version];
+  const stored = leader.kind === "answered" ? leader.stored : null;
+  const id = seen && [usersEpoch(seen.cluster, stored), leaderOf(assignedPods(seen))?.node.version];
   return createHash("sha256")
     .update(JSON.stringify([id, user]))
     .digest("hex");

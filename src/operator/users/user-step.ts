@@ -1,8 +1,8 @@
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import type { AdminTarget } from "../admin/admin-client.ts";
-import type { ManagedUser, UserRestriction } from "../admin/user-admin.ts";
+import type { ManagedUser, TenantFence, UserRestriction } from "../admin/user-admin.ts";
 import type { UserVerdict } from "./judge-user.ts";
-import type { CredentialsRecord, RaftUserStatus } from "./raft-user.ts";
+import type { CredentialsRecord, RaftUserStatus, RecordedFence } from "./raft-user.ts";
 import type { UserSecret } from "./user-host.ts";
 import type { SecretSource } from "./user-secret.ts";
 import type { RevokedName } from "../../tls/revoked-names.ts";
@@ -20,6 +20,15 @@ export type UserStep =
    */
   | { readonly kind: "revokeLost"; readonly credentials: CredentialsRecord }
   | { readonly kind: "putUser"; readonly target: AdminTarget; readonly user: ManagedUser }
+  /** Sets `status.fence`, or removes it. */
+  | { readonly kind: "recordFence"; readonly fence: RecordedFence | null }
+  /** Raises a fence that the cluster has lost. The reconcile goes on even if that is refused. */
+  | {
+      readonly kind: "raiseFence";
+      readonly target: AdminTarget;
+      readonly keyPrefix: string;
+      readonly mirror: TenantFence | null;
+    }
   /** Revokes certificates at the members of a custom state machine. */
   | {
       readonly kind: "revokeName";

@@ -49,7 +49,6 @@ export interface SharedNode extends AsyncDisposable {
 }
 
 export async function startSharedNode(): Promise<SharedNode> {
-  const folder = await createNodeFolder();
   const members = await createCa({ commonName: "members", nowMs: START_MS });
   const users = await createCa({ commonName: "users", nowMs: START_MS });
   const names = { dns: ["localhost"], ips: ["127.0.0.1"] };
@@ -60,25 +59,31 @@ export async function startSharedNode(): Promise<SharedNode> {
     "ca.crt": members.certificate,
     "client-ca.crt": users.certificate,
   };
+  const ofUsers = {
+    "tls.crt": users.certificate,
+    "tls.key": users.key,
+    "ca.crt": users.certificate,
+  };
+  return await startNodeWith({ "demo-tls": files, "demo-users": ofUsers }, "test");
+}
+
+/** Starts a new cluster with the certificates of another one, as a restore in place does. */
+export async function startNodeWith(
+  secrets: SharedNode["secrets"],
+  clusterId: string,
+): Promise<SharedNode> {
+  const folder = await createNodeFolder();
   await mkdir(join(folder, "tls"));
-  for (const [name, text] of Object.entries(files)) {
+  for (const [name, text] of Object.entries(secrets["demo-tls"] ?? {})) {
     await writeFile(join(folder, "tls", name), text);
   }
   const process = await RaftNodeProcess.spawn({ folder, args: [`--tls-dir=${folder}/tls`] });
   expect(await process.listening()).toBe(true);
-  await process.bootstrap();
+  await process.bootstrap({ clusterId });
   await eventually(async () => expect((await process.status()).ready).toBe(true));
   return {
     process,
-    secrets: {
-      "demo-tls": files,
-      "demo-users": {
-        "tls.crt": users.certificate,
-        "tls.key": users.key,
-        "ca.crt": users.certificate,
-      },
-      "demo-admin-token": { token: process.token },
-    },
+    secrets: { ...secrets, "demo-admin-token": { token: process.token } },
     [Symbol.asyncDispose]: async () => {
       process.kill();
       await process.exited;
@@ -98,9 +103,11 @@ export class UserWorld {
   /** If this is false, the node has no users, as with a custom state machine. */
   supportsUsers = true;
   /** Is called before and after each user is sent to the node, and may throw. */
-  aroundPut: () => void = () => undefined;
+  aroundPut: () => void | Promise<void> = () => undefined;
   /** If this is true, the node refuses caps and suspensions, and reports no login. */
   isOlder = false;
+  /** If this is true, the node knows neither fences nor copies of users, as in 0.7.0. */
+  isReleased = false;
   host: KubernetesUsers;
   reconciler: UserReconciler;
   /** How often `usersDeclared` has asked the node for its users. */
@@ -109,7 +116,7 @@ export class UserWorld {
   userReads = 0;
   readonly #memory: UndeclaredUsersQuestion["memory"] = { managedUsers: null };
   readonly #world: World;
-  readonly #node: RaftNodeProcess;
+  #node: RaftNodeProcess;
 
   private constructor(world: World, node: RaftNodeProcess) {
     this.server = world.server;
@@ -125,7 +132,7 @@ export class UserWorld {
     const { server } = kubernetes;
     const policy = { client: "Allow", clientCertificates: "None", peers: "Off" };
     server.change("raftclusters", "demo", { spec: { auth } });
-    const status = { clusterID: "test", tls: { policy } };
+    const status = { clusterID: (await node.process.status()).clusterId, tls: { policy } };
     server.change("raftclusters", "demo", { status }, "status");
     for (const [name, texts] of Object.entries(node.secrets)) {
       server.create("secrets", { metadata: { name, labels: LABELS }, data: encode(texts) });
@@ -156,6 +163,19 @@ export class UserWorld {
       }
       return apply(kind, manifest, signal);
     };
+  }
+
+  /** Lets another node take the cluster's place, as after a restore. */
+  async replaceNode({ process }: SharedNode): Promise<void> {
+    this.#node = process;
+    const status = { clusterID: (await process.status()).clusterId };
+    this.server.change("raftclusters", "demo", { status }, "status");
+    this.patch("secrets", "default/demo-admin-token", { data: encode({ token: process.token }) });
+    await this.setMode("Require");
+  }
+
+  get adminToken(): string {
+    return this.#node.token;
   }
 
   restartOperator(): void {
@@ -225,6 +245,11 @@ export class UserWorld {
   patch(plural: string, path: string, patch: Json): void {
     const change = (old: Json): Json => mergePatch(old, patch) as Json;
     this.server.objects.update(this.#scope(plural, path), change, "main");
+  }
+
+  patchStatus(path: string, status: Json): void {
+    const change = (old: Json): Json => mergePatch(old, { status }) as Json;
+    this.server.objects.update(this.#scope("raftusers", path), change, "status");
   }
 
   remove(plural: string, path: string): void {
@@ -320,8 +345,12 @@ export class UserWorld {
       readUser: async (target, name, options) => {
         this.userReads += 1;
         const stored = await real.readUser(this.#target(target), name, { ...options, ...PATIENT });
-        const { login: _login, ...older } = stored;
-        return this.isOlder ? older : stored;
+        const { usersCopy: _copy, gateAttempt: _attempt, fence: _fence, ...released } = stored;
+        const { login: _login, ...older } = released;
+        if (this.isOlder) {
+          return older;
+        }
+        return this.isReleased ? released : stored;
       },
       listTenants: (target) => real.listTenants(this.#target(target), PATIENT),
       restrictUser: (target, wish) =>
@@ -330,14 +359,18 @@ export class UserWorld {
           : real.restrictUser(this.#target(target), wish, PATIENT),
       listRetained: (target) => real.listRetained(this.#target(target), PATIENT),
       putUser: async (target, put) => {
-        this.aroundPut();
+        await this.aroundPut();
         await real.putUser(this.#target(target), put, PATIENT);
-        this.aroundPut();
+        await this.aroundPut();
       },
       suspendTenant: (target, wish) =>
         this.isOlder
           ? this.#callUnknownMethod()
           : real.suspendTenant(this.#target(target), wish, PATIENT),
+      fenceTenant: (target, wish) =>
+        this.isOlder || this.isReleased
+          ? this.#callUnknownMethod()
+          : real.fenceTenant(this.#target(target), wish, PATIENT),
       deleteUser: (target, name, options) =>
         real.deleteUser(this.#target(target), name, { ...options, ...PATIENT }),
       deleteKeys: (target, prefix) => real.deleteKeys(this.#target(target), prefix, PATIENT),
