@@ -14,6 +14,9 @@ export const HASH_SUFFIX = ".hash";
  */
 export const REWOUND_SUFFIX = ".rewound";
 
+/** Has a subfolder for each cluster that was saved into the backup folder of another cluster. */
+export const OTHER_CLUSTERS_FOLDER = "other-clusters/";
+
 const BASE_MARKER = /^changes\/([^/]+\.snapshot)\.([0-9A-Za-z]+)\.base$/;
 
 /**

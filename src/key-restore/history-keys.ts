@@ -32,7 +32,7 @@ export async function withHistoryKeys<T>(
       }
     }
   }
-  return await use({ prefix: null, count, isMirrorTarget: false, leases: new Map(), keys });
+  return await use({ prefix: null, count, unfinishedCopies: [], leases: new Map(), keys });
 }
 
 async function copyHistory(

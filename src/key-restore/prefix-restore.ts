@@ -1,7 +1,13 @@
 import { prefixRange } from "../etcd-client/kv-client.ts";
 import type { PinnedConnection } from "../etcd-client/pinned-connection.ts";
 import type { TenantKeys } from "../snapshot-files/tenant-keys.ts";
-import { type Action, type Omission, PrefixPlan, revisionOf } from "./prefix-plan.ts";
+import {
+  type Action,
+  type Omission,
+  PrefixPlan,
+  type PrefixRules,
+  revisionOf,
+} from "./prefix-plan.ts";
 import type { RestoreRun } from "./restore-run.ts";
 import { GROUP_BYTES, type RestoreWrites } from "./restore-writes.ts";
 import { recordPages } from "./tenant-client.ts";
@@ -13,18 +19,14 @@ export interface PrefixRestore {
   readonly revision: number;
   /** `write` adds the keys that it leaves out. */
   readonly counts: Readonly<Record<Action | Omission, number>>;
-  /** The first key to be added or deleted that may belong to a lock or election, or null. */
-  readonly queuedKey: Uint8Array | null;
   /** Makes the changes by ordinary writes, so that clients keep running and see each of them. */
   write(writes: RestoreWrites, omitted: (why: Omission, key: Uint8Array) => void): Promise<void>;
 }
 
-interface PrefixRequest {
+interface PrefixRequest extends PrefixRules {
   readonly member: PinnedConnection;
   readonly prefix: Uint8Array;
   readonly saved: TenantKeys;
-  /** Whether the keys that the backup lacks are deleted. */
-  readonly prunes: boolean;
   /** Is told what will happen to each key that differs. */
   readonly planned: (action: Action, key: Uint8Array) => void;
 }
@@ -32,7 +34,7 @@ interface PrefixRequest {
 /** Compares the keys under a prefix with those of a backup, and passes the result to `use`. */
 export async function withPrefixRestore<T>(
   { parent, signal, progress }: RestoreRun,
-  { member, prefix, saved, prunes, planned }: PrefixRequest,
+  { member, prefix, saved, prunes, includesLeased, planned }: PrefixRequest,
   use: (restore: PrefixRestore) => Promise<T>,
 ): Promise<T> {
   const revision = await revisionOf(member, prefix);
@@ -40,18 +42,14 @@ export async function withPrefixRestore<T>(
     recordPages(member, { ...prefixRange(prefix), revision }, (keys) =>
       progress({ kind: "compared", keys }),
     );
-  const plan = new PrefixPlan(member, { prunes, revision });
+  const plan = new PrefixPlan(member, { prunes, includesLeased }, revision);
   const present = { name: "", revision, leases: new Map(), pages };
   const rules = { comparesTtl: false, restoresCreation: false };
   const comparison = { present, saved, parent, signal, prefix: "", ...rules };
   return await withDifference(comparison, async ({ changes }) => {
     const counts = { add: 0, change: 0, delete: 0, keep: 0, skip: 0, conflict: 0 };
-    let queuedKey: Uint8Array | null = null;
     for await (const change of changes()) {
       const action = await plan.actionOf(change);
-      if (change.queues.length > 0 && (action === "add" || action === "delete")) {
-        queuedKey ??= change.key;
-      }
       counts[action] += 1;
       planned(action, change.key);
     }
@@ -78,6 +76,6 @@ export async function withPrefixRestore<T>(
         }),
       );
     };
-    return await use({ revision, counts, queuedKey, write });
+    return await use({ revision, counts, write });
   });
 }

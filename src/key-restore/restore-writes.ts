@@ -96,14 +96,13 @@ async function* groupsOf(
     const size = limit.sizeOf(change);
     const isTooLarge =
       bytes + size > limit.bytesMax || replacedBytes + change.replacedBytes > GROUP_REPLACED_BYTES;
-    const ownQueues = change.kind === "put" ? change.queues : [];
-    const isQueueTaken = ownQueues.some((queue) => queues.has(queue));
+    const isQueueTaken = change.queues.some((queue) => queues.has(queue));
     if (changes.length >= GROUP_KEYS || (changes.length > 0 && isTooLarge) || isQueueTaken) {
       yield { changes, bytes };
       [changes, bytes, replacedBytes] = [[], 0, 0];
       queues.clear();
     }
-    for (const queue of ownQueues) {
+    for (const queue of change.queues) {
       queues.add(queue);
     }
     changes.push(change);

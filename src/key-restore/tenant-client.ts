@@ -4,8 +4,9 @@ import {
   RESTORE_FACTS_TRAILER,
   type RestoreFacts,
 } from "../api/tenants/restore-facts.ts";
+import { toKeyspaceFacts } from "../api/keyspaces/keyspace-messages.ts";
 import { EtcdError } from "../etcd-client/etcd-error.ts";
-import { KV, LEASE, MAINTENANCE } from "../gen/methods.ts";
+import { KV, LEASE, MAINTENANCE, SPACES } from "../gen/methods.ts";
 import { type etcdserverpb as pb, mvccpb } from "../gen/proto.js";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import type { CallError } from "../grpc/unary-client.ts";
@@ -213,6 +214,18 @@ export class TenantClient implements Disposable {
     }
     const { dbSize: storedBytes } = await this.#member.call(MAINTENANCE.Status, {});
     return { ...parseRestoreFacts(facts), endpoint, storedBytes };
+  }
+
+  /**
+   * Returns the text that tells the tenant from others that have had its name. A member of 0.7.0
+   * tells it only to root. No other call may start meanwhile.
+   */
+  async identity(): Promise<string | undefined> {
+    const described = await unless(
+      [RPC_CODE.UNIMPLEMENTED, RPC_CODE.PERMISSION_DENIED],
+      this.callAsOwner(SPACES.Describe, { tenant: this.prefix }),
+    );
+    return (described === null ? await this.capacity() : toKeyspaceFacts(described)).identity;
   }
 
   /** Returns the cluster's revision. */

@@ -4,7 +4,7 @@ import { pagesOf, SortedRows, type SortedRowsOptions } from "../snapshot-files/s
 import type { TenantKey, TenantKeys } from "../snapshot-files/tenant-keys.ts";
 import type { TenantState } from "../snapshot-files/tenant-snapshot.ts";
 import { putStoredBytes } from "../snapshot-files/put-sizes.ts";
-import { type Int64, toInt64 } from "../utils/bytes.ts";
+import type { Int64 } from "../utils/bytes.ts";
 import { LARGE_VALUE_BYTES } from "../model/key-value.ts";
 import { QueuedPuts, queuesOf } from "./queued-keys.ts";
 
@@ -14,13 +14,19 @@ export type TenantChange =
 
 /**
  * A put or deletion that a tenant restore will write. `replacedBytes` is the size of the existing
- * key and value that it overwrites or deletes. `queues` names the locks or elections whose order it
- * may disturb.
+ * key and value that it overwrites or deletes. `queues` names the locks or elections whose order a
+ * put may disturb.
  */
 export type PlannedChange = TenantChange & {
   readonly replacedBytes: number;
   readonly queues: readonly string[];
+  /** True if the key has a lease, at present or in the backup. */
+  readonly isLeased: boolean;
 };
+
+/** The marks of a key that has to be put. The second one says that it has a lease at present. */
+const PUT = 1;
+const PUT_OVER_LEASE = 2;
 
 /** What must be written to turn a tenant's present keys into those of a backup. */
 export interface Difference {
@@ -95,7 +101,7 @@ export async function withDifference<T>(
     restoresCreation ? [] : queuesOf(key, lease);
   using surplus = new SortedRows(comparison);
   using queued = new QueuedPuts(comparison);
-  const isPut = new Uint8Array(saved.count);
+  const marks = new Uint8Array(saved.count);
   const replacedBytes = new Uint32Array(saved.count);
   const totals = { presentKeys: 0, puts: 0, deletions: 0, savedBytes: 0, addedBytes: 0 };
   const usedLeases = new Set<Int64>();
@@ -108,9 +114,9 @@ export async function withDifference<T>(
     const oldBytes =
       old === null ? 0 : putStoredBytes(prefix.length + old.key.length, old.value.length);
     if (wanted === null) {
-      const value = Buffer.alloc(12);
+      const value = Buffer.alloc(5);
       value.writeUInt32BE(oldBytes);
-      value.writeBigInt64BE(BigInt(old.lease), 4);
+      value.writeUInt8(Number(old.lease !== 0), 4);
       await surplus.write([{ op: "put", key: old.key, value }]);
       totals.deletions += 1;
       totals.addedBytes += storedBytesOf(prefix, { kind: "delete", key: old.key });
@@ -137,7 +143,7 @@ export async function withDifference<T>(
     if (!isSame) {
       comparison.checkPut?.(wanted);
       if (queuesAt(wanted.key, lease?.id).length === 0) {
-        isPut[index] = 1;
+        marks[index] = old === null || old.lease === 0 ? PUT : PUT_OVER_LEASE;
         replacedBytes[index] = oldBytes;
       } else {
         await queued.add({ ...wanted, replacedBytes: oldBytes });
@@ -153,19 +159,20 @@ export async function withDifference<T>(
   async function* changes(): AsyncGenerator<PlannedChange, void, void> {
     let at = 0;
     for await (const key of totals.puts === 0 ? [] : saved.keys()) {
-      if (isPut[at] === 1) {
-        yield { kind: "put", ...key, replacedBytes: replacedBytes[at] ?? 0, queues: [] };
+      if (marks[at] !== 0) {
+        const isLeased = key.lease !== null || marks[at] === PUT_OVER_LEASE;
+        yield { kind: "put", ...key, replacedBytes: replacedBytes[at] ?? 0, queues: [], isLeased };
       }
       at += 1;
     }
     for (const put of queuedPuts()) {
-      yield { kind: "put", ...put, queues: queuesAt(put.key, put.lease?.id) };
+      yield { kind: "put", ...put, queues: queuesAt(put.key, put.lease?.id), isLeased: true };
     }
     for (const page of pagesOf(deleted)) {
       for (const { key, value } of page) {
         const fields = Buffer.from(value);
-        const queues = queuesAt(key, toInt64(fields.readBigInt64BE(4)));
-        yield { kind: "delete", key, replacedBytes: fields.readUInt32BE(), queues };
+        const isLeased = fields.readUInt8(4) === 1;
+        yield { kind: "delete", key, replacedBytes: fields.readUInt32BE(), queues: [], isLeased };
       }
     }
   }

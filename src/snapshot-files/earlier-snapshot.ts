@@ -29,6 +29,7 @@ export async function earlierSnapshot(
   return {
     ...snapshot,
     revision,
+    fileRevision: snapshot.fileRevision ?? snapshot.revision,
     stageTo: (stage) => snapshot.stageTo(new EarlierRevisionStage(stage, { revision, outline })),
   };
 }

@@ -3,6 +3,7 @@ import { escapeControls } from "../utils/printable.ts";
 export interface SavedKeyspace {
   /** The user name or prefix of a tenant that was saved or exported. Other files have none. */
   readonly tenant?: string | undefined;
+  readonly tenantIdentity?: string | undefined;
   /** True if the file is known to hold a whole cluster with tenants. */
   readonly hasTenants?: boolean;
 }
@@ -15,7 +16,7 @@ export type TargetKeyspace =
 
 export type Fit =
   | { readonly kind: "fits" }
-  /** Only `tenant restore` accepts such a file: it takes one tenant's keys, and warns of a copy. */
+  /** Only `tenant restore` accepts such a file: it takes one tenant's keys if they are named. */
   | { readonly kind: "otherTenant"; readonly tenant: string; readonly why: string }
   | { readonly kind: "manyTenants"; readonly why: string }
   | { readonly kind: "outsideTenant"; readonly why: string };
@@ -38,8 +39,15 @@ export function fitOf(file: SavedKeyspace, target: TargetKeyspace): Fit {
     const why = `${only}, and would replace keys outside that tenant: use tenant restore, or kv restore with the tenant's own login`;
     return target.hasTenants ? { kind: "outsideTenant", why } : { kind: "fits" };
   }
-  // The file and the command may each name the tenant by its user name or by its key prefix.
-  const isSame = [file.tenant, `tenants/${file.tenant}/`].some((one) => target.names.includes(one));
   const why = `${only}, and you are logged in as another tenant: to copy it, use tenant restore`;
-  return isSame ? { kind: "fits" } : { kind: "otherTenant", tenant, why };
+  return isNamedBy(file.tenant, target.names)
+    ? { kind: "fits" }
+    : { kind: "otherTenant", tenant, why };
+}
+
+/** A file and a command may each name a tenant by its user name or by its key prefix. */
+export function isNamedBy(tenant: string, names: readonly string[]): boolean {
+  return names.some(
+    (name) => name === tenant || name === `tenants/${tenant}/` || tenant === `tenants/${name}/`,
+  );
 }

@@ -108,6 +108,7 @@ export function replayedSnapshot(snapshot: Snapshot, replay: Replay): Snapshot {
     ...snapshot,
     sha256: digest.digest("hex"),
     revision: replay.revision,
+    fileRevision: snapshot.fileRevision ?? snapshot.revision,
     formatVersion: Math.max(
       snapshot.formatVersion,
       replay.formatVersion,

@@ -1,4 +1,4 @@
-import { compareBytes, fromByteString } from "../state-machine/bytes.ts";
+import { compareBytes, fromByteString, toByteString } from "../state-machine/bytes.ts";
 import type { AuthState } from "../state-machine/kv/auth/auth-state.ts";
 import { identityOf, tenantLeaseId } from "../state-machine/kv/auth/tenants.ts";
 import type { LeaseId } from "../state-machine/kv/commands/operations.ts";
@@ -16,13 +16,14 @@ import { isLossMark } from "../model/after-loss.ts";
 import type { Tenant } from "../model/caller.ts";
 import type { KeyValue } from "../model/key-value.ts";
 import { isBeingRestored } from "../model/restore-gate.ts";
-import { WHOLE_KEYSPACE } from "../model/keyspaces.ts";
+import type { Gate } from "../model/keyspaces.ts";
 import { ConfigurationError } from "../process/process-outcome.ts";
-import { fitOf, type TargetKeyspace } from "./file-fit.ts";
-import { stageWithAuth } from "./restored-users.ts";
+import { escapeControls } from "../utils/printable.ts";
+import { fitOf, isNamedBy, type TargetKeyspace } from "./file-fit.ts";
 import { rowsStage } from "./row-stages.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { type ScratchRequest, withSortedState } from "./sorted-state.ts";
+import { stageWithCopies } from "./unfinished-copies.ts";
 
 /**
  * When a tenant's keys are extracted from a snapshot, a key may refer to a lease that had already
@@ -52,9 +53,9 @@ export interface TenantKeys {
    */
   readonly prefix: string | null;
   readonly count: number;
-  /** True if a mirror was copying into the tenant when the snapshot was taken. */
-  readonly isMirrorTarget: boolean;
-  /** The tenant's identity, which only the backup of a whole cluster has. */
+  /** The keyspaces among these keys of which a mirror may have copied only a part. */
+  readonly unfinishedCopies: readonly string[];
+  /** The tenant's identity, unless the file is from etcd, or is an older file of one tenant. */
   readonly identity?: string | undefined;
   /** The time to live of each of the tenant's leases in seconds, including leases without keys. */
   readonly leases: ReadonlyMap<LeaseId, number>;
@@ -90,8 +91,15 @@ export async function withTenantKeys<T>(
       "this file is the export of a whole cluster, and does not say which keys are whose: use the snapshot that it was exported from, or restore the keys with the tenant's prefix with kv restore as root",
     );
   }
-  const { auth } = await stageWithAuth(snapshot, { write: async () => signal.throwIfAborted() });
-  return await withKeys({ ...request, auth, tenant: chooseTenant(auth, request) }, use);
+  const { names, isRequired } = request;
+  if (snapshot.tenant !== undefined && isRequired && !isNamedBy(snapshot.tenant, names)) {
+    throw new ConfigurationError(
+      `the backup has no tenant ${names[0] ?? ""}: it has only the keys of ${escapeControls(snapshot.tenant)}`,
+    );
+  }
+  const found = await stageWithCopies(snapshot, { write: async () => signal.throwIfAborted() });
+  const tenant = snapshot.tenant === undefined ? chooseTenant(found.auth, request) : null;
+  return await withKeys({ ...request, ...found, tenant }, use);
 }
 
 /**
@@ -108,21 +116,22 @@ export async function withPrefixKeys<T>(
   use: (keys: TenantKeys) => Promise<T>,
 ): Promise<T> {
   const { snapshot, signal, prefix: only } = request;
-  const { auth } = await stageWithAuth(snapshot, { write: async () => signal.throwIfAborted() });
+  const found = await stageWithCopies(snapshot, { write: async () => signal.throwIfAborted() });
   const file = {
     tenant: snapshot.tenant,
-    hasTenants: snapshot.hasTenants ?? auth.tenants.size > 0,
+    hasTenants: snapshot.hasTenants ?? found.auth.tenants.size > 0,
   };
   const fit = fitOf(file, await request.target());
   if (fit.kind !== "fits") {
     throw new ConfigurationError(fit.why);
   }
-  return await withKeys({ ...request, auth, tenant: null, only }, use);
+  return await withKeys({ ...request, ...found, tenant: null, only }, use);
 }
 
 async function withKeys<T>(
   request: ScratchRequest & {
     readonly auth: AuthState;
+    readonly unfinished: readonly string[];
     readonly tenant: Tenant | null;
     /** Only the stored keys that begin with these bytes are taken. */
     readonly only?: Uint8Array;
@@ -130,19 +139,13 @@ async function withKeys<T>(
   use: (keys: TenantKeys) => Promise<T>,
 ): Promise<T> {
   const { snapshot, signal, auth, tenant, only } = request;
-  const gate = auth.gateOf(tenant?.prefix ?? WHOLE_KEYSPACE);
-  if (isBeingRestored(gate) && snapshot.revision > gate.closedAt) {
-    throw new ConfigurationError(
-      `the backup was taken in the middle of a restore of this tenant: use a later backup, or add --to-revision ${gate.closedAt} for the keys from before that restore`,
-    );
+  const start = tenant?.prefix ?? toByteString(only ?? new Uint8Array(0));
+  const overlaps = (keyspace: string): boolean =>
+    keyspace.startsWith(start) || start.startsWith(keyspace);
+  for (const keyspace of [...auth.gates.keys()].filter(overlaps)) {
+    checkNotHalfRestored(snapshot, keyspace, auth.gateOf(keyspace));
   }
-  if (isBeingRestored(gate) && snapshot.revision < gate.closedAt) {
-    throw new ConfigurationError(
-      `revision ${snapshot.revision} may lie in the middle of an earlier restore of this tenant: use a backup from before that restore, or add --to-revision ${gate.closedAt} for the keys from before the tenant was last closed`,
-    );
-  }
-  const isMirrorTarget = gate.state === "target" && !isBeingRestored(gate);
-  const identity = identityOf(auth, tenant?.prefix ?? WHOLE_KEYSPACE);
+  const identity = tenant === null ? snapshot.tenantIdentity : identityOf(auth, tenant.prefix);
   const prefix = fromByteString(tenant?.prefix ?? "");
   const part: Snapshot = {
     ...snapshot,
@@ -182,7 +185,7 @@ async function withKeys<T>(
       return await use({
         prefix: tenant?.prefix ?? null,
         count,
-        isMirrorTarget,
+        unfinishedCopies: request.unfinished.filter(overlaps),
         identity,
         leases,
         keys,
@@ -191,6 +194,19 @@ async function withKeys<T>(
       range.close();
     }
   });
+}
+
+function checkNotHalfRestored({ revision }: Snapshot, tenant: string, gate: Gate): void {
+  if (isBeingRestored(gate) && revision > gate.closedAt) {
+    throw new ConfigurationError(
+      `the backup was taken in the middle of a restore of ${tenant}: use a later backup, or add --to-revision ${gate.closedAt} for the keys from before that restore`,
+    );
+  }
+  if (isBeingRestored(gate) && revision < gate.closedAt) {
+    throw new ConfigurationError(
+      `revision ${revision} may lie in the middle of an earlier restore of ${tenant}: use a backup from before that restore, or add --to-revision ${gate.closedAt} for the keys from before the tenant was last closed`,
+    );
+  }
 }
 
 function isNeeded({ key }: KeyValue, prefix: Uint8Array, only = prefix): boolean {

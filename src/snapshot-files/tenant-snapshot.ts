@@ -55,8 +55,9 @@ export async function saveTenantFile<T>(
   const { snapshot, tenant, signal } = request;
   return await withSortedState(request, async ({ machine }) => {
     const { chunks } = machine.openSnapshot({ chunkBytesMax: SNAPSHOT_CHUNK_BYTES, signal });
-    const { formatVersion, revision } = snapshot;
-    const header = { program: readVersion(), clusterId: "", tenant, formatVersion, revision };
+    const { formatVersion, revision, tenantIdentity } = snapshot;
+    const owner = { clusterId: "", tenant, tenantIdentity };
+    const header = { program: readVersion(), ...owner, formatVersion, revision };
     return await save(snapshotFile(header, chunks));
   });
 }

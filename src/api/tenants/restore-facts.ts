@@ -1,8 +1,9 @@
 import { userOfTenant } from "../../state-machine/kv/auth/managed-users.ts";
+import { identityOf } from "../../state-machine/kv/auth/tenants.ts";
 import { encodeCalled } from "../../state-machine/kv/commands/command.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { type Caller, tenantOfCaller } from "../../model/caller.ts";
-import { valueAt } from "../../utils/json.ts";
+import { textAt, valueAt } from "../../utils/json.ts";
 import type { UserMeters } from "./user-meters.ts";
 
 /**
@@ -30,6 +31,8 @@ export interface RestoreFacts {
   readonly spareBytes: number | null;
   /** Whether the caller is the tenant's own user, rather than root. */
   readonly isOwnLogin: boolean;
+  /** Tells the tenant from others that have had its name. Members of 0.7.0 do not send it. */
+  readonly identity?: string | undefined;
 }
 
 export interface RestoreFactsSources {
@@ -60,6 +63,7 @@ export function restoreFactsFor(
     watches: name === null ? 0 : (meters.of({ kind: "user", name, revision: 0 })?.watches ?? 0),
     spareBytes: isOwnLogin ? null : spareBytes,
     isOwnLogin,
+    identity: identityOf(state, tenant.prefix),
   };
 }
 
@@ -72,5 +76,6 @@ export function parseRestoreFacts(text: string): RestoreFacts {
     watches: Number(valueAt(json, "watches")),
     spareBytes: typeof spareBytes === "number" ? spareBytes : null,
     isOwnLogin: valueAt(json, "isOwnLogin") === true,
+    identity: textAt(json, "identity") ?? undefined,
   };
 }

@@ -4,7 +4,7 @@ import { archiveIndexOf } from "../archive/archive-index.ts";
 import { WrongKeysError } from "../archive/encryption-check.ts";
 import { onePiece } from "../backup-destination.ts";
 import { BackupError } from "../backup-error.ts";
-import { claimFolder, newestClaims } from "../cluster-claims.ts";
+import { claimFolder } from "../cluster-claims.ts";
 import { writeHash } from "../snapshot-hash.ts";
 import { REWOUND_SUFFIX, snapshotName, storedNames } from "../snapshot-names.ts";
 import type { Snapshot } from "../../snapshot-files/snapshot.ts";
@@ -18,7 +18,6 @@ import {
   type SnapshotRequest,
   type SnapshotSender,
 } from "./member-snapshot.ts";
-import { ownersIn } from "./snapshot-owners.ts";
 import { isFolderKey, readObject, type SnapshotObject, writeChecked } from "./snapshot-object.ts";
 
 /**
@@ -53,6 +52,8 @@ interface BackupRequest extends SnapshotRequest, BackupNotes {
    * is written.
    */
   readonly begun?: (name: string) => Promise<void>;
+  /** Chooses the backup folder, once the snapshot's cluster is known. The default is the target. */
+  readonly folderFor?: (header: SnapshotStream["header"]) => Promise<SnapshotObject>;
   /** Returns the time for the snapshot's name. The default is this machine's time. */
   readonly timeAt?: (member: PinnedConnection) => Promise<number>;
 }
@@ -94,11 +95,12 @@ async function saveWithHash(
   const hashing = Promise.allSettled([
     stateMachine === undefined ? askHash(member, revision) : Promise.resolve(null),
   ]);
+  const folder = (await request.folderFor?.(source.header)) ?? target;
   const name = snapshotName((await request.timeAt?.(member)) ?? Date.now(), revision);
   await request.begun?.(name);
-  const written = await saveObject({ ...target, key: `${target.key}${name}` }, source, signal);
+  const written = await saveObject({ ...folder, key: `${folder.key}${name}` }, source, signal);
   if (!request.serializable) {
-    await markAsNewest(target, { ...source.header, name, member }, request);
+    await markAsNewest(folder, { ...source.header, name, member }, request);
   }
   const [answer] = await hashing;
   signal.throwIfAborted();
@@ -110,7 +112,7 @@ async function saveWithHash(
     return { ...written, noHash: "the member did not send it" };
   }
   try {
-    await writeHash(target.destination, written.key, hash);
+    await writeHash(folder.destination, written.key, hash);
     return { ...written, noHash: null };
   } catch (error) {
     if (!(error instanceof BackupError)) {
@@ -157,18 +159,6 @@ async function markAsNewest(
       { of: "snapshots", clusterId: saved.clusterId },
       claims,
     );
-    const previous = snapshots
-      .filter(({ name }) => name !== saved.name)
-      .toSorted((a, b) => b.timeMs - a.timeMs)[0];
-    const ownerOf = ownersIn({ ...folder, key: whole }, saved.clusterId);
-    if (
-      newestClaims(claims, "snapshots").some(({ clusterId }) => clusterId !== saved.clusterId) ||
-      (previous !== undefined && (await ownerOf(`${whole}${previous.name}`)) === "other")
-    ) {
-      notes.note(
-        "warning: the folder has the backups of another cluster, but restores from it now use this snapshot, and this cluster's archiver is admitted; unless this cluster replaces the other, move the snapshot to a folder of its own",
-      );
-    }
   } catch (error) {
     if (
       !(

@@ -15,8 +15,7 @@ export function ownersIn(
   folder: SnapshotObject,
   clusterId: string | undefined,
 ): (key: string) => Promise<SnapshotOwner> {
-  // The operator names each folder after its cluster.
-  const isOwnFolder = folder.destination.locationOf(folder.key).endsWith(`/${clusterId}/`);
+  const isOwnFolder = isFolderOf(folder, clusterId);
   let claimed: ReadonlySet<string> | undefined;
   return async (key) => {
     const found = await readableCluster({ ...folder, key });
@@ -31,7 +30,13 @@ export function ownersIn(
   };
 }
 
-async function readableCluster(snapshot: SnapshotObject): Promise<string | null> {
+/** The operator names each folder after its cluster. */
+export function isFolderOf(folder: SnapshotObject, clusterId: string | undefined): boolean {
+  return folder.destination.locationOf(folder.key).endsWith(`/${clusterId}/`);
+}
+
+/** Returns the id of a snapshot's cluster, or null if its header cannot be read. */
+export async function readableCluster(snapshot: SnapshotObject): Promise<string | null> {
   try {
     return await clusterOfSnapshot(snapshot);
   } catch (error) {

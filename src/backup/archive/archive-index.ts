@@ -3,6 +3,7 @@ import { type ClusterClaim, parseClaim } from "../cluster-claims.ts";
 import {
   compactTime,
   HASH_SUFFIX,
+  OTHER_CLUSTERS_FOLDER,
   parseBaseMarkerName,
   parseCompactTime,
   parseSnapshotName,
@@ -111,6 +112,8 @@ export interface ArchiveIndex {
   readonly markers: readonly BaseMarker[];
   readonly receipts: readonly Receipt[];
   readonly claims: readonly ClusterClaim[];
+  /** The time of the last snapshot in `OTHER_CLUSTERS_FOLDER`, if there is one. */
+  readonly otherClusterMs?: number;
 }
 
 /**
@@ -181,7 +184,12 @@ export function archiveIndexOf(names: readonly string[]): ArchiveIndex {
       ? []
       : [{ ...found, name, timeMs: found.timeMs + 1000, hasHash, isRewound }];
   });
+  const otherClusterMs = [...besideSnapshots]
+    .filter((name) => name.startsWith(OTHER_CLUSTERS_FOLDER))
+    .flatMap((name) => parseSnapshotName(name.slice(name.lastIndexOf("/") + 1)) ?? [])
+    .reduce((latest, { timeMs }) => Math.max(latest, timeMs + 1000), 0);
   return {
+    ...(otherClusterMs > 0 && { otherClusterMs }),
     snapshots: snapshots.sort((a, b) => a.revision - b.revision || a.timeMs - b.timeMs),
     files: withPlaces(sortedFiles(names.flatMap(parseChangeFileName))),
     markers: names.flatMap((name) => {

@@ -85,7 +85,8 @@ async function writeDatabase(
   const leases = await writer.writeBucket(Readable.from(leaseEntries(view)));
   const auth = etcdUserBuckets(machine.auth.state, revision);
   const hasTenants = snapshot.hasTenants === true || machine.auth.state.tenants.size > 0;
-  const keyspace = keyspaceEntries({ tenant: snapshot.tenant, hasTenants }, revision);
+  const { tenant, tenantIdentity } = snapshot;
+  const keyspace = keyspaceEntries({ tenant, tenantIdentity, hasTenants }, revision);
   const buckets: readonly (readonly [string, Buffer])[] = [
     ...EMPTY_BUCKETS.map((name) => [name, emptyBucket()] as const),
     ["auth", inlineBucket(auth.auth)],

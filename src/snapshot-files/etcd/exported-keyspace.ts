@@ -4,6 +4,7 @@
  */
 import { integerAt, parseJson, textAt, valueAt } from "../../utils/json.ts";
 import type { SavedKeyspace } from "../file-fit.ts";
+import type { Snapshot } from "../snapshot.ts";
 import type { BboltFile } from "./bbolt-file.ts";
 import type { BboltEntry } from "./bbolt-format.ts";
 
@@ -19,11 +20,13 @@ export function keyspaceEntries(keyspace: SavedKeyspace, revision: number): read
 export async function readKeyspace(
   file: BboltFile,
   revision: number,
-): Promise<{ readonly tenant?: string; readonly hasTenants?: boolean }> {
+): Promise<Pick<Snapshot, "tenant" | "tenantIdentity" | "hasTenants">> {
   const found = parseJson(String(await file.get("meta", KEY)));
   const tenant = textAt(found, "tenant");
   if (integerAt(found, "revision") !== revision) {
     return {};
   }
-  return tenant === null ? { hasTenants: valueAt(found, "hasTenants") === true } : { tenant };
+  return tenant === null
+    ? { hasTenants: valueAt(found, "hasTenants") === true }
+    : { tenant, tenantIdentity: textAt(found, "tenantIdentity") ?? undefined };
 }

@@ -61,11 +61,18 @@ it("prunes with only a public key, and spares the snapshots of another cluster",
     deletedCount: 1,
   });
 
-  const { stdout, stderr } = await shell.run(
-    `${save} --endpoint ${other.node(1).addresses.client}`,
-  );
-  expect(JSON.parse(stdout)).toMatchObject({ deletedCount: 0 });
-  expect(stderr).toContain("the folder has the backups of another cluster");
+  const foreign = `${save} --endpoint ${other.node(1).addresses.client}`;
+  const before = await shell.ok("ls b/*.*");
+  const aside = await shell.run(foreign);
+  expect(aside).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/has the backups of another cluster.* --take-over\n$/),
+  });
+  await shell.ok("raftctl snapshot verify b/other-clusters/*/ --encryption-key key");
+  expect(await shell.ok("ls b/*.*")).toBe(before);
+
+  const { code, stdout, stderr } = await shell.run(`${foreign} --take-over`);
+  expect([code, JSON.parse(stdout)]).toMatchObject([0, { deletedCount: 0 }]);
   expect(stderr).toContain("may come from another cluster");
 });
 

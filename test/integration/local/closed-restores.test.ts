@@ -258,7 +258,7 @@ describe("a restore that closes its tenant", () => {
     const seen = (await eve.put("own", "1")).header?.revision ?? 0;
 
     const { revision } = JSON.parse(
-      await done(run("tenant", "restore", "dan", file, "--yes", "--json")),
+      await done(run("tenant", "restore", "dan", file, "--yes", "--json", "--from-tenant=dan")),
     ) as { revision: number };
 
     expect(await revisionOf(dan, "same")).toBeGreaterThan(await revisionOf(source, "same"));

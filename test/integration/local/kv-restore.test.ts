@@ -32,7 +32,7 @@ it("brings back one prefix from a backup, and leaves other keys and all leases a
     await client.put(key, "new");
   }
   const [before, leases] = [await client.list("app", "apq"), await client.leases()];
-  const restore = ["kv", "restore", "app/", file];
+  const restore = ["kv", "restore", "app/", file, "--include-leased"];
 
   const listed = (await done(run(...restore, "--dry-run"))).split("\n");
   expect(listed.slice(0, -2).map((line) => line.split("\t", 2).join(" "))).toEqual([
@@ -60,6 +60,74 @@ it("brings back one prefix from a backup, and leaves other keys and all leases a
     code: 78,
     stderr: expect.stringContaining('has no key that begins with "typo/"'),
   });
+});
+
+it("skips and lists every key that has a lease, now or in the backup", async () => {
+  const { run } = await asRoot(shared);
+  const client = shared.root;
+  await Promise.all([client.grant(21), client.grant(22)]);
+  await client.put("lock/claimed", "nobody");
+  await client.put("lock/config", "good");
+  await client.put("lock/leader", "former", 21);
+  await client.put("lock/released", "", 21);
+  const { header } = await client.put("lock/unleased", "old", 21);
+  await client.delete("lock/released");
+  await client.put("lock/config", "bad");
+  await client.put("lock/unleased", "new");
+  for (const key of ["lock/claimed", "lock/held", "lock/leader"]) {
+    await client.put(key, "present", 22);
+  }
+  const from = `--to-revision=${header?.revision}`;
+
+  const { code, stdout, stderr } = await run("kv", "restore", "lock/", from, "--prune", "--yes");
+
+  expect(code, stderr).toBe(0);
+  expect(stdout.match(/(?<=^skip\tlock\/)\w+/gm)?.toSorted()).toEqual([
+    "claimed",
+    "held",
+    "leader",
+    "released",
+    "unleased",
+  ]);
+  expect(stderr).toMatch(/run: .* kv restore lock\/ .* --prune --yes --include-leased$/m);
+  expect(await client.list("lock/", "lock0")).toEqual([
+    "lock/claimed=present",
+    "lock/config=good",
+    "lock/held=present",
+    "lock/leader=present",
+    "lock/unleased=new",
+  ]);
+});
+
+it.each([50_000, 400_000])("skips a key of %i bytes that gets a lease meanwhile", async (bytes) => {
+  const { run } = await asRoot(shared);
+  const [client, key] = [shared.root, `late/${bytes}`];
+  const { header } = await client.put(key, "v".repeat(bytes));
+  await client.delete(key);
+  const endpoint = await pausingAfter(20_000, shared.node.addresses.client, async () =>
+    client.put(key, "claimed", await client.grant(bytes)),
+  );
+  const from = `--to-revision=${header?.revision}`;
+
+  const output = await done(run("kv", "restore", key, from, "--yes", `--endpoint=${endpoint}`));
+
+  expect(output).toContain(`skip\t${key}\tit has a lease`);
+  expect(await client.list(key, `${key}0`)).toEqual([`${key}=claimed`]);
+});
+
+it("restores the largest value that Put accepts", async () => {
+  const { run } = await asRoot(shared);
+  let size = 1.5 * 1024 * 1024;
+  const put = () => shared.root.put("largest", "x".repeat(size)).catch(() => null);
+  let response = await put();
+  for (; response === null; response = await put()) {
+    size -= 8;
+  }
+  await shared.root.delete("largest");
+
+  await done(run("kv", "restore", "largest", `--to-revision=${response.header?.revision}`, "-y"));
+
+  expect((await shared.root.range({ key: latin1("largest") })).kvs[0]?.value).toHaveLength(size);
 });
 
 it("restores from the history, but not over a write that a client makes meanwhile", async () => {
@@ -98,7 +166,7 @@ it("undoes a restore into an empty prefix, but only with --prune", async () => {
   expect(await shared.root.list("undone/", "undone0")).toEqual([]);
 });
 
-it("keeps the order of the clients that wait for a lock, and warns of such keys", async () => {
+it("keeps the order of the clients that wait for a lock", async () => {
   const { raftctl, run } = await asRoot(shared);
   await shared.users.put({ name: "locks" }, { password: "secret" });
   const tenant = await shared.logIn("locks", "secret");
@@ -118,7 +186,7 @@ it("keeps the order of the clients that wait for a lock, and warns of such keys"
 
   for (const restore of [
     ["tenant", "restore", "locks", file, "--login=locks:secret"],
-    asRootSeesThem,
+    [...asRootSeesThem, "--include-leased"],
   ]) {
     await tenant.delete("a", "zz");
     await done(run(...restore, "--yes"));
@@ -129,12 +197,4 @@ it("keeps the order of the clients that wait for a lock, and warns of such keys"
     expect(places).toEqual(["a/1 2", "a/5 1", "a/b 0", "z/11 1", "z/12 0"]);
     expect(await leasedKeys(tenant, 12)).toEqual(["z/12"]);
   }
-
-  await tenant.put("a/c", "", 12);
-  expect((await run(...asRootSeesThem, "--dry-run")).stderr).not.toContain("warning");
-  expect((await run(...asRootSeesThem, "--dry-run", "--prune")).stderr).toContain(
-    'warning: keys such as "tenants/locks/a/c" may belong to a lock',
-  );
-  await tenant.delete("a/b");
-  expect((await run(...asRootSeesThem, "--dry-run")).stderr).toContain('"tenants/locks/a/b" may');
 });

@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { fullOnly } from "../../support/full-only.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
 import { sized } from "../../support/test-size.ts";
 
@@ -83,6 +84,28 @@ describe("local up for a running cluster with a custom state machine", () => {
       const result = await up();
       expect([result.code, result.stderr]).toEqual([code, expect.stringMatching(text)]);
     }
+  });
+
+  fullOnly?.it("rolls out an index that may make the members differ only on request", async () => {
+    // A definition of release 0.6.0 lacks this symbol, and cannot read an index as it is stored.
+    const module = (version: number, field: string): string => `
+      import { defineStateMachine, defineTable } from ${JSON.stringify(DEFINE)};
+      const users = defineTable("users").indexed({ byField: { on: ["${field}"] } });
+      const { [Symbol.for("raftcluster.resolvesIndexes")]: _, ...old } = defineStateMachine({
+        version: ${version}, tables: [users], commands: {}, queries: {},
+      });
+      export default old;`;
+    const { raftctl, build, up, pids } = await start(module(1, "email"), "{ default }");
+    const running = await pids();
+    await build(module(2, "name"));
+
+    expect(await up()).toMatchObject({
+      code: 78,
+      stderr: expect.stringMatching(/makes the members differ.*\n.* --accept-changed-indexes\n$/),
+    });
+
+    expect(await pids()).toEqual(running);
+    await raftctl.succeed("local", "up", "it", ...DETACHED, "--accept-changed-indexes");
   });
 
   it("leads from a command that crashes every member to a corrected module", async () => {

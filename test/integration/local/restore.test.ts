@@ -54,6 +54,8 @@ it("restores a local cluster in place, and brings no revoked access back", async
   const before = await raftctl.ready();
   const volumes = (): Promise<string[]> => readdir(join(before.folder, "volumes"));
 
+  const backups = join(raftctl.root, "backups/");
+  await raftctl.succeed("snapshot", "save", backups);
   const damaged = join(raftctl.root, "damaged.snapshot");
   await writeFile(damaged, (await readFile(file)).subarray(0, -9));
   expect((await raftctl.run("restore", "it", "--from", damaged, "--yes")).code).not.toBe(0);
@@ -115,7 +117,17 @@ it("restores a local cluster in place, and brings no revoked access back", async
   expect((await raftctl.run(...old, "unknown")).stderr).toContain(
     `choose from ${before.resource.status?.clusterID}`,
   );
-  await raftctl.succeed(...old, before.resource.status?.clusterID ?? "");
+  const unreadable = join(before.folder, "volumes/kept-9-damaged/data");
+  await mkdir(unreadable, { recursive: true });
+  await writeFile(join(unreadable, "CURRENT"), "damaged");
+  old.push(before.resource.status?.clusterID ?? "");
+  expect(await raftctl.run(...old)).toMatchObject({
+    code: 78,
+    stderr: expect.stringMatching(/kept-9-damaged.* was not read[^]* --accept-data-loss\n$/),
+  });
+  await raftctl.succeed(...old, "--accept-data-loss");
+  // The cluster has replaced the one whose backups these are, so it takes their folder over.
+  expect(await raftctl.succeed("snapshot", "save", backups)).not.toContain("other-clusters");
   await raftctl.succeed("restore", "it", "--from", file, "--yes");
   expect(await read(present)).toBe("a mistake\n");
 });

@@ -129,7 +129,9 @@ describe("raftctl tenant", () => {
       // The longer prefix makes the same keys too large.
       const longer = await shared.add({ name: "a-much-longer-name" });
       await longer.put("own", "1");
-      expect(await run("tenant", "restore", "a-much-longer-name", file, "--yes")).toMatchObject({
+      expect(
+        await run("tenant", "restore", "a-much-longer-name", file, "--yes", "--from-tenant=big"),
+      ).toMatchObject({
         code: 78,
         stderr: expect.stringMatching(/"leased" has \d+ bytes.*at most \d+[^]*no key was changed/),
       });
@@ -151,12 +153,14 @@ describe("raftctl tenant", () => {
     await done(run("tenant", "save", "src", tooLarge));
     await ida.put("b", "3".repeat(600_000));
 
-    expect(await run("tenant", "restore", "ida", tooLarge, "--yes")).toMatchObject({
+    expect(
+      await run("tenant", "restore", "ida", tooLarge, "--yes", "--from-tenant=src"),
+    ).toMatchObject({
       code: 78,
       stderr: expect.stringMatching(/storage limit of ida is 1000000 bytes[^]*no key was changed/),
     });
     expect((await ida.list()).map((line) => line.slice(0, 3))).toEqual(["b=3"]);
-    await done(run("tenant", "restore", "ida", fits, "--yes"));
+    await done(run("tenant", "restore", "ida", fits, "--yes", "--from-tenant=src"));
 
     await ida.put("c", "4".repeat(300_000));
     await expect(ida.put("d", "5".repeat(300_000))).rejects.toThrow("space exceeded");
@@ -182,7 +186,9 @@ describe("raftctl tenant", () => {
       await done(run("tenant", "save", "ann", file));
       await ann.delete("key/7");
 
-      expect(await run("tenant", "restore", "bob", file, "--yes")).toMatchObject({
+      expect(
+        await run("tenant", "restore", "bob", file, "--yes", "--from-tenant=ann"),
+      ).toMatchObject({
         code: 78,
         stderr: expect.stringMatching(/needs about 57.\d MiB on each volume[^]*no key was changed/),
       });
@@ -284,22 +290,23 @@ describe("raftctl tenant", () => {
     expect((await ned.list()).join() === before.join()).toBe(true);
   });
 
-  it("warns about the file of another tenant, but not about another name for the same", async () => {
+  it("takes the file of another tenant only if --from-tenant names it", async () => {
     const { raftctl, run } = await asRoot(shared);
     const [ola, pia] = [await shared.add({ name: "ola" }), await shared.add({ name: "pia" })];
     await ola.put("a", "ola");
     const file = join(raftctl.root, "ola.snapshot");
     await done(run("tenant", "save", "ola", file));
 
-    expect(await run("tenant", "restore", "tenants/ola/", file, "--yes")).toMatchObject({
-      code: 0,
-      stderr: expect.not.stringContaining("warning"),
+    await done(run("tenant", "restore", "tenants/ola/", file, "--yes"));
+    expect(await run("tenant", "restore", "pia", file, "--yes")).toMatchObject({
+      code: 78,
+      stderr: expect.stringMatching(
+        /another tenant, ola,.*\n.* restore pia .* --from-tenant ola\n$/,
+      ),
     });
-    expect(await run("tenant", "restore", "pia", file, "--yes", "--json")).toMatchObject({
-      code: 0,
-      stdout: expect.stringContaining('"otherTenant":"ola"'),
-      stderr: expect.stringContaining("another tenant, so pia gets the data of ola"),
-    });
+    expect(await pia.list()).toEqual([]);
+    const copy = run("tenant", "restore", "pia", file, "--from-tenant=tenants/ola/", "--json");
+    expect(JSON.parse(await done(copy))).toMatchObject({ otherTenant: "ola" });
     expect(await pia.list()).toEqual(["a=ola"]);
   });
 
@@ -353,7 +360,7 @@ describe("raftctl tenant", () => {
     expect((await jon.list()).join() === before.join()).toBe(true);
   });
 
-  it("warns only while the tenant has clients, and restores a lease's time to live", async () => {
+  it("mentions clients only while there are some, and restores a lease's time to live", async () => {
     const { raftctl, run } = await asRoot(shared);
     const kim = await shared.add({ name: "kim" });
     await kim.put("a", "1", await kim.grant(4));
@@ -369,7 +376,7 @@ describe("raftctl tenant", () => {
 
     expect(await run("tenant", "restore", "kim", file, "--yes")).toMatchObject({
       code: 0,
-      stderr: expect.not.stringContaining("warning"),
+      stderr: expect.not.stringContaining("still has clients"),
     });
     expect(await leasedKeys(kim, 4)).toEqual(["a"]);
     const watch = kim.watch();
@@ -524,7 +531,7 @@ describe("raftctl tenant", () => {
       stderr: expect.stringContaining("permission denied"),
     });
     await done(run("tenant", "export", "fay", file, "--login=fay:secret"));
-    await done(run("tenant", "restore", "gus", file, "--login=gus:other"));
+    await done(run("tenant", "restore", "gus", file, "--login=gus:other", "--from-tenant=fay"));
     expect(await (await shared.logIn("gus", "other")).list()).toEqual(["a=fay"]);
   });
 

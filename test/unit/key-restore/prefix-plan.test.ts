@@ -21,7 +21,7 @@ it("says that keys are closed, instead of repeating etcd's words about a learner
     problem: { kind: "other" },
   });
   const member = { call: () => Promise.reject(refusal) } as unknown as PinnedConnection;
-  const plan = new PrefixPlan(member, { prunes: true, revision: 5 });
+  const plan = new PrefixPlan(member, { prunes: true, includesLeased: false }, 5);
 
   const writing = plan.write([{ kind: "delete", key: Buffer.from("a") }], () => undefined);
 

@@ -9,7 +9,9 @@ import { CliError } from "../shell/cli-error.ts";
 import { usage } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
+import { runAmended } from "../shell/refusal.ts";
 import { resultLine } from "../shell/result.ts";
+import { checkCopies } from "../snapshot/unfinished-copy.ts";
 import { explaining, restoreRunOf } from "../tenant/restore-reports.ts";
 import { explainingSpace, type KvTarget } from "./kv-space.ts";
 import { field, kvTarget } from "./kv.ts";
@@ -17,7 +19,7 @@ import { type PrefixSource, withPrefixSource } from "./prefix-source.ts";
 
 const REMARKS: Readonly<Partial<Record<Action | Omission, string>>> = {
   keep: "it did not exist then, and only --prune deletes it",
-  skip: "its lease has ended",
+  skip: "it has a lease, now or in the backup",
   conflict: "a client has written it during the restore",
 };
 
@@ -76,16 +78,19 @@ interface RestoreParts {
 class RestoreDialogue {
   readonly #context: CommandContext;
   readonly #parts: RestoreParts;
+  readonly #includesLeased: boolean;
 
   constructor(context: CommandContext, parts: RestoreParts) {
     this.#context = context;
     this.#parts = parts;
+    this.#includesLeased = context.command.flags.has("include-leased");
   }
 
   async run(): Promise<ExitCode> {
-    const { command, terminal } = this.#context;
+    const { command } = this.#context;
     const { prefix, run, source, member } = this.#parts;
     const { saved, origin } = source;
+    checkCopies(this.#context, saved.unfinishedCopies);
     // A prefix that was empty in the history is what undoing an earlier restore asks for.
     const isUndo = command.flags.has("prune") && command.arguments.length === 1;
     if (saved.count === 0 && !isUndo) {
@@ -94,27 +99,20 @@ class RestoreDialogue {
         EXIT_CODE.configuration,
       );
     }
-    if (saved.isMirrorTarget) {
-      terminal.note("warning: a mirror was copying into this backup, so it may be incomplete");
-    }
     const planned = (action: Action, key: Uint8Array): void => {
       if (command.flags.has("dry-run") || action === "skip") {
         this.#list(action, key);
       }
     };
-    const request = { member, prefix, saved, prunes: command.flags.has("prune"), planned };
+    const rules = { prunes: command.flags.has("prune"), includesLeased: this.#includesLeased };
+    const request = { member, prefix, saved, ...rules, planned };
     return await withPrefixRestore(run, request, (restore) => this.#restore(restore));
   }
 
   async #restore(comparison: PrefixRestore): Promise<ExitCode> {
     const { command, terminal } = this.#context;
     const { prefix, source, writes } = this.#parts;
-    const { counts, queuedKey } = comparison;
-    if (queuedKey !== null) {
-      terminal.note(
-        `warning: keys such as ${quotedBytes(queuedKey)} may belong to a lock or election. Adding one that its client has released blocks the lock until its lease ends, and deleting one lets a second client take the lock. If their clients are running, choose a prefix without these keys`,
-      );
-    }
+    const { counts } = comparison;
     const isDryRun = command.flags.has("dry-run");
     const planned = counts.add + counts.change + counts.delete;
     const what = `${quotedBytes(prefix)} from ${source.origin} at revision ${source.revision}`;
@@ -140,7 +138,8 @@ class RestoreDialogue {
   }
 
   #list(action: Action | Omission, key: Uint8Array): void {
-    const remark = REMARKS[action];
+    const hasEnded = action === "skip" && this.#includesLeased;
+    const remark = hasEnded ? "its lease has ended" : REMARKS[action];
     const line = [action, bytesOnOneLine(key), ...(remark === undefined ? [] : [remark])];
     const json = { action, ...field("key", key) };
     this.#context.terminal.out(resultLine(this.#context, line.join("\t"), json));
@@ -149,6 +148,11 @@ class RestoreDialogue {
   #report(sentence: string, { revision, counts }: PrefixRestore, restored: boolean): void {
     const { source, writes } = this.#parts;
     const { add, change, delete: deletions, keep, skip, conflict } = counts;
+    if (skip > 0 && !this.#includesLeased) {
+      this.#context.terminal.note(
+        `keys with a lease are skipped, because restoring a lock or an election can give it two holders. To include them, ${runAmended(this.#context, { options: { "include-leased": true } })}`,
+      );
+    }
     this.#context.terminal.out(
       resultLine(this.#context, sentence, {
         restored,
@@ -168,7 +172,7 @@ function summaryOf({ counts }: PrefixRestore): string {
   const { add, change, delete: deletions, keep, skip } = counts;
   return [
     `${add} to add, ${change} to change, ${deletions} to delete`,
-    ...(skip === 0 ? [] : [`${skip} to skip because their leases have ended`]),
+    ...(skip === 0 ? [] : [`${skip} to skip because of their leases`]),
     ...(keep === 0 ? [] : [`${keep} newer to keep unless you add --prune`]),
   ].join(", ");
 }

@@ -16,6 +16,7 @@ import {
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { nodeEnvironment } from "../shell/node-command.ts";
+import { Refusal } from "../shell/refusal.ts";
 import { askNodes, askSupportedNodes } from "../status/node-answers.ts";
 
 const ANSWER_MS_MAX = 3000;
@@ -56,12 +57,23 @@ export async function planModuleChange(
   if (!differs && path === before && rollout?.hash === module.hash) {
     return null;
   }
-  const { removed, warning } = await checkModule(context, cluster, path);
+  const { removed, risk } = await checkModule(context, cluster, path);
   const what = path === before ? "the module has changed, so " : "";
   const isRestarting = differs || (cluster.runBy !== null && running.length < pods.length);
   const loss = removed.length === 0 ? "" : `, whose version removes ${removed.join(", ")}`;
   const note = `${what}the members restart one after another with ${path}${loss}`;
-  return { module, note: isRestarting ? `${note}${warning ? `\nwarning: ${warning}` : ""}` : null };
+  const isRisky = isRestarting && risk !== null && pods.length > 1;
+  if (isRisky && !context.command.flags.has("accept-changed-indexes")) {
+    throw new Refusal(context, `${risk}${overwriteRisk(cluster, path)}`, {
+      options: { "accept-changed-indexes": true },
+    });
+  }
+  return { module, note: isRestarting ? note : null };
+}
+
+function overwriteRisk(cluster: LocalCluster, path: string): string {
+  const isOverwritten = isUp(cluster) && path === cluster.state.stateMachine;
+  return isOverwritten ? "; correct the file soon, because a member that dies loads it" : "";
 }
 
 /** Returns true once all members run the last module, and use its rules and built indexes. */
@@ -99,7 +111,7 @@ export async function machinesOf(
 }
 
 /**
- * Returns the stored indexes that the module lacks, and a warning if it changes one unsafely.
+ * Returns the stored indexes that the module lacks, and the risk if it changes one unsafely.
  *
  * @throws CliError if the module cannot be loaded or does not fit the rules in force, or if the
  * members are too old.
@@ -108,7 +120,7 @@ async function checkModule(
   context: CommandContext,
   cluster: LocalCluster,
   path: string,
-): Promise<{ readonly removed: readonly string[]; readonly warning: string | null }> {
+): Promise<{ readonly removed: readonly string[]; readonly risk: string | null }> {
   const machines = await machinesOf(cluster, context.signal, askSupportedNodes);
   const inForce = Math.max(0, ...machines.map(({ rulesVersion }) => rulesVersion ?? 0));
   const current = machines.find(({ rulesVersion, timers }) => rulesVersion === inForce && timers);
@@ -128,10 +140,7 @@ async function checkModule(
         : `${path} changes the indexes, so its version must be at least ${inForce + 1}\nin ${name}: ${listed(stored)}\nin the module: ${listed(trial.indexes)}`;
   }
   if (problem !== null) {
-    const isOverwritten = isUp(cluster) && path === cluster.state.stateMachine;
-    const risk = isOverwritten
-      ? "; correct the file soon, because a member that dies loads it"
-      : "";
+    const risk = overwriteRisk(cluster, path);
     throw new CliError(`${problem}\nnothing was changed${risk}`, EXIT_CODE.configuration);
   }
   const declared = trial.kind === "loaded" ? trial.indexes : stored;
@@ -140,7 +149,7 @@ async function checkModule(
     removed: indexes
       .filter(({ name: index }) => !declared.some((one) => declares(one, index)))
       .map(({ declaration }) => declaration),
-    warning: whyIndexesMayDiffer({
+    risk: whyIndexesMayDiffer({
       declared,
       resolvesIndexes: trial.kind === "loaded" && trial.resolvesIndexes,
       stored: indexes,

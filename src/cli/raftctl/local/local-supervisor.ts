@@ -51,8 +51,10 @@ export function startSupervisor(
   const [program, ...first] = raftctlCommand();
   const namespace = key.namespace === "default" ? [] : ["--namespace", key.namespace];
   const place = ["--dir", root, ...namespace];
+  // The command that starts this process has already checked the module's indexes.
+  const up = ["local", "up", key.name, "--accept-changed-indexes"];
   try {
-    const child = spawn(program, [...first, "local", "up", key.name, ...place], {
+    const child = spawn(program, [...first, ...up, ...place], {
       detached: true,
       // The background process that supervises the cluster runs in the cluster's folder. The user's
       // working directory might be deleted later, and then that process could not start any node.

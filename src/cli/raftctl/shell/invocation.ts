@@ -34,5 +34,5 @@ export function isKubectlCompleter(script: string): boolean {
 
 /** Quotes one word for a shell. */
 export function quoteWord(word: string): string {
-  return /^[\w./:,@~-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+  return /^(?!~)[\w./:,@~-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -290,6 +290,18 @@ const ROWS = {
     placeholder: "ID",
     help: "save the cluster with this id, which a restore or a recovery has replaced, from its old volumes",
   },
+  "take-over": {
+    help: "save into FOLDER/ although it has another cluster's backups; restores then use this one",
+  },
+  "include-leased": {
+    help: "also restore keys with a lease; a lock or an election among them can get two holders",
+  },
+  "ignore-clients": {
+    help: "restore a tenant that this login cannot close, although its clients are running",
+  },
+  "accept-changed-indexes": {
+    help: "roll out a module that changes an index in place, because no command reads that index",
+  },
   prune: { help: "also delete the keys under PREFIX that the backup lacks" },
   "accept-data-loss": {
     help: "delete the volume even if it may hold the only copy of some data",

@@ -10,6 +10,7 @@ import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
+import { Refusal } from "../shell/refusal.ts";
 import type { NodeAnswer } from "../status/cluster-view.ts";
 import { askNodes } from "../status/node-answers.ts";
 
@@ -29,16 +30,27 @@ interface OldVolume {
   snapshot<T>(save: Save<T>): Promise<T>;
 }
 
+interface OldVolumes {
+  readonly volumes: readonly OldVolume[];
+  /** Names each volume that could not be read, and says why. */
+  readonly unread: readonly string[];
+}
+
 /**
  * Passes a snapshot of a cluster that a restore or a recovery has abandoned to `save`. It comes
  * from the volume that has applied the most entries.
+ *
+ * @throws CliError if a volume that cannot be read may have more, unless the user accepts that.
  */
 export async function saveAbandoned<T>(
   context: CommandContext,
   clusterId: string,
   save: Save<T>,
 ): Promise<T> {
-  const use = async (volumes: readonly OldVolume[]): Promise<T> => {
+  const use = async ({ volumes, unread }: OldVolumes): Promise<T> => {
+    for (const sentence of unread) {
+      context.terminal.note(sentence);
+    }
     const [best] = volumes
       .filter((volume) => volume.clusterId === clusterId)
       .toSorted((one, other) => other.appliedIndex - one.appliedIndex);
@@ -47,6 +59,13 @@ export async function saveAbandoned<T>(
       throw new CliError(
         `no abandoned volume of cluster ${JSON.stringify(clusterId)} can be read${others && `: choose from ${others}`}`,
         EXIT_CODE.failure,
+      );
+    }
+    if (unread.length > 0 && !context.command.flags.has("accept-data-loss")) {
+      throw new Refusal(
+        context,
+        `the volumes that were not read may have later writes than ${best.name}, so keep them until they can be read`,
+        { options: { "accept-data-loss": true } },
       );
     }
     context.terminal.note(
@@ -63,7 +82,7 @@ export async function saveAbandoned<T>(
 async function inKubernetes<T>(
   context: CommandContext,
   clusterId: string,
-  use: (volumes: readonly OldVolume[]) => Promise<T>,
+  use: (found: OldVolumes) => Promise<T>,
 ): Promise<T> {
   const { terminal, clock, signal, command } = context;
   // The Kubernetes client is imported lazily, because it takes half a second to load.
@@ -93,12 +112,10 @@ async function inKubernetes<T>(
       const answers = await askNodes(endpoints, { deadlineMs: ASK_DEADLINE_MS, signal });
       const silent = answers.filter(isStarting);
       if (silent.length === 0 || clock.now() >= untilMs) {
-        for (const { endpoint, problem } of silent) {
-          terminal.note(
-            `warning: ${endpoint.name} may have later writes, but was not read: ${problem}`,
-          );
-        }
-        return await use(running(context, answers));
+        const unread = silent.map(
+          ({ endpoint, problem }) => `${endpoint.name} was not read: ${problem}`,
+        );
+        return await use({ volumes: running(context, answers), unread });
       }
     }
   } finally {
@@ -116,8 +133,8 @@ function isStarting({ status }: NodeAnswer): boolean {
 }
 
 /** A restore sets the old folders aside, and a recovery leaves them where they are. */
-async function localOnes(context: CommandContext): Promise<readonly OldVolume[]> {
-  const { terminal, signal } = context;
+async function localOnes(context: CommandContext): Promise<OldVolumes> {
+  const { signal } = context;
   const cluster = await findCluster(context);
   const { isUnreadableVolume, withStoppedVolume } = await import(
     "../../../process/machines/volume-snapshot.ts"
@@ -132,6 +149,7 @@ async function localOnes(context: CommandContext): Promise<readonly OldVolume[]>
     signal,
   });
   const volumes = [...running(context, answers)];
+  const unread: string[] = [];
   const { metadata, status } = cluster.state.resource ?? {};
   const folders = localVolumes(cluster.folder);
   const stopped = (status?.abandoned?.volumes ?? [])
@@ -151,12 +169,10 @@ async function localOnes(context: CommandContext): Promise<readonly OldVolume[]>
       if (!isUnreadableVolume(error)) {
         throw error;
       }
-      terminal.note(
-        `warning: ${dataDir} may have later writes, but was not read: ${error.message}`,
-      );
+      unread.push(`${dataDir} was not read: ${error.message}`);
     }
   }
-  return volumes;
+  return { volumes, unread };
 }
 
 function running(context: CommandContext, answers: readonly NodeAnswer[]): readonly OldVolume[] {

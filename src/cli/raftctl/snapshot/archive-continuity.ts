@@ -47,8 +47,7 @@ export async function checkContinuity(
 }
 
 /**
- * Warns of lost change files, because the newest state may be among them. What is left can still be
- * restored.
+ * Warns of lost change files, because their period cannot be restored.
  *
  * @throws BackupError
  */
@@ -56,11 +55,12 @@ export async function warnOfLosses(
   folder: ArchiveFolder,
   listed: ArchiveIndex,
   note: (sentence: string) => void,
-): Promise<void> {
+): Promise<readonly Loss[]> {
   const { losses } = await confirmedLosses(folder, listed);
   if (losses.length > 0) {
     note(`warning: ${lossText(folder, losses)}`);
   }
+  return losses;
 }
 
 async function confirmedLosses(

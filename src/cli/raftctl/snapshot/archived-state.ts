@@ -14,6 +14,7 @@ import {
 } from "../../../backup/archive/restore-plan.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
+import { OTHER_CLUSTERS_FOLDER } from "../../../backup/snapshot-names.ts";
 import { ConfigurationError } from "../../../process/process-outcome.ts";
 import { earlierSnapshot } from "../../../snapshot-files/earlier-snapshot.ts";
 import type { OwnSnapshot } from "../../../snapshot-files/own-snapshot.ts";
@@ -22,11 +23,11 @@ import { haveSameKeys } from "../../../snapshot-files/same-keys.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { FORMAT_VERSIONS } from "../../../model/format-versions.ts";
 import { warnOfLosses } from "./archive-continuity.ts";
-import { inLikelyOrder } from "./likely-order.ts";
+import { inLikelyOrder, type OrderNotes, reportDoubt } from "./likely-order.ts";
 import { whyNoSnapshot } from "./saved-folder.ts";
 import { clusterOfSnapshot, headerOfSnapshot } from "../../../backup/adapters/snapshot-cluster.ts";
 
-export interface ArchivedState {
+interface OpenedHistory {
   readonly snapshot: Snapshot;
   /**
    * A time (in Unix milliseconds) by which the backed-up cluster had reached the state that is
@@ -39,11 +40,16 @@ export interface ArchivedState {
   readonly base: string;
 }
 
-export interface ArchivedStateRequest {
+export interface ArchivedState extends OpenedHistory {
+  /** The timeline that has the state, or null if the state is a single snapshot. */
+  readonly timeline: string | null;
+  /** True if no other history of the folder has a state with this revision. */
+  readonly isOnlyMatch: boolean;
+}
+
+export interface ArchivedStateRequest extends OrderNotes {
   readonly target: RestoreTarget;
   readonly signal: AbortSignal;
-  /** Prints a message that the user must see. */
-  readonly note: (sentence: string) => void;
   /** Reports progress. The receiver may drop these messages. */
   readonly progress?: (sentence: string) => void;
   /**
@@ -69,23 +75,36 @@ export async function openArchivedState(
   if (index.snapshots.length === 0) {
     throw new BackupError("MISSING", await whyNoSnapshot(folder));
   }
-  await warnOfLosses(folder, index, note);
+  const losses = await warnOfLosses(folder, index, note);
   const all = historiesOf(index);
-  const allowed =
-    timeline !== undefined
-      ? historiesNamed(all, timeline)
-      : target.kind === "newest"
-        ? await newestFirst(folder, withoutRemovedArchive(all, note), request)
-        : all;
+  const choosesNewest = timeline === undefined && target.kind === "newest";
+  const allowed = choosesNewest
+    ? await newestFirst(folder, withoutRemovedArchive(all, note), request)
+    : timeline === undefined
+      ? all
+      : historiesNamed(all, timeline);
   const matching = historiesFor(allowed, target);
   const { state, history } = await openFirst(folder, matching, request);
+  if (choosesNewest) {
+    // A loss that ends when a timeline does is a hole in it, which the restore has got past.
+    const sinceMs = history.untilMs + (history.timeline === null ? 0 : 1);
+    const isRemovedLater = (other: History): boolean =>
+      !allowed.includes(other) && other.revision > history.revision && other.untilMs >= sinceMs;
+    if (losses.some(({ untilMs }) => untilMs >= sinceMs) || all.some(isRemovedLater)) {
+      reportDoubt(request, "change files of a later time are missing");
+    }
+    if ((index.otherClusterMs ?? 0) > history.untilMs) {
+      reportDoubt(request, `the subfolder ${OTHER_CLUSTERS_FOLDER} has a later snapshot`);
+    }
+  }
   const others = new Set(all.flatMap((other) => other.timeline ?? []));
   if (history.timeline !== null && others.delete(history.timeline) && others.size > 0) {
     note(
       `the state is from timeline ${history.timeline}; to restore from another one (${[...others].join(", ")}), add --timeline`,
     );
   }
-  return state;
+  const matches = historiesFor(all, { kind: "revision", revision: state.snapshot.revision });
+  return { ...state, timeline: history.timeline, isOnlyMatch: matches.length === 1 };
 }
 
 /**
@@ -131,9 +150,9 @@ export function withoutRemovedArchive(
 export async function newestFirst(
   folder: ArchiveFolder,
   listed: readonly History[],
-  request: Pick<ArchivedStateRequest, "signal" | "note">,
+  request: Pick<ArchivedStateRequest, "signal" | "note" | "doubt">,
 ): Promise<readonly History[]> {
-  const histories = await inLikelyOrder(folder, listed, request.note);
+  const histories = await inLikelyOrder(folder, listed, request);
   let [newest] = histories;
   for (const history of histories) {
     const [single] = newest?.timeline === null ? newest.snapshots : [];
@@ -163,8 +182,9 @@ export async function newestFirst(
 async function passesThrough(
   folder: ArchiveFolder,
   { history, single }: { readonly history: History; readonly single: SnapshotEntry },
-  { signal, note }: Pick<ArchivedStateRequest, "signal" | "note">,
+  request: Pick<ArchivedStateRequest, "signal" | "note" | "doubt">,
 ): Promise<boolean> {
+  const { signal } = request;
   const objectOf = ({ name }: SnapshotEntry): SnapshotObject => ({
     ...folder,
     key: `${folder.key}${name}`,
@@ -193,7 +213,8 @@ async function passesThrough(
     if (!isUnusable(error) && !(error instanceof BackupError && error.code === "REFUSED")) {
       throw error;
     }
-    note(
+    reportDoubt(
+      request,
       `${single.name} counts as the newest because of its time; an earlier backup has revision ${history.revision}, but cannot be compared with it: ${error.message}`,
     );
     return false;
@@ -209,7 +230,7 @@ async function openFirst(
   folder: ArchiveFolder,
   [best, ...others]: readonly [History, ...History[]],
   request: ArchivedStateRequest,
-): Promise<{ readonly state: ArchivedState; readonly history: History }> {
+): Promise<{ readonly state: OpenedHistory; readonly history: History }> {
   try {
     return { state: await openHistory(folder, best, request), history: best };
   } catch (error) {
@@ -239,7 +260,7 @@ export async function openHistory(
   folder: ArchiveFolder,
   history: History,
   request: ArchivedStateRequest,
-): Promise<ArchivedState> {
+): Promise<OpenedHistory> {
   const { target, signal, note, progress } = request;
   const { entry, saved } = await openBase(folder, history, request);
   const plan = await planRestore(folder, {

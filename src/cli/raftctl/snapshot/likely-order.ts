@@ -5,6 +5,21 @@ import { timeText } from "../../../backup/archive/timeline.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
 import { isAhead, SKEW_MAX_MS, withLikelyTimes } from "../../../backup/wrong-clocks.ts";
 
+export interface OrderNotes {
+  /** Prints a message that the user must see. */
+  readonly note: (sentence: string) => void;
+  /** Is told why the state that counts as the newest may not be. By default, that is a warning. */
+  readonly doubt?: (sentence: string) => void;
+}
+
+export function reportDoubt({ note, doubt }: OrderNotes, sentence: string): void {
+  if (doubt === undefined) {
+    note(`warning: ${sentence}`);
+  } else {
+    doubt(sentence);
+  }
+}
+
 /**
  * Corrects the order of a backup folder's histories, which are sorted by the times in their names,
  * if some of those times come from a wrong clock. The newest comes first.
@@ -14,14 +29,20 @@ import { isAhead, SKEW_MAX_MS, withLikelyTimes } from "../../../backup/wrong-clo
 export async function inLikelyOrder(
   folder: ArchiveFolder,
   histories: readonly History[],
-  note: (sentence: string) => void,
+  notes: OrderNotes,
 ): Promise<readonly History[]> {
-  const sorted = await reordered(folder, histories, note);
-  const [newest] = sorted;
+  const sorted = await reordered(folder, histories, notes);
+  const [newest, ...others] = sorted;
   if (newest !== undefined && isInFuture(newest)) {
-    note(
-      `warning: the time of revision ${newest.revision} (${timeText(newest.untilMs)}) is in the future, so a clock is wrong and this may not be the newest backup`,
-    );
+    const sentence = `the time of revision ${newest.revision} (${timeText(newest.untilMs)}) is in the future, so a clock is wrong`;
+    // A later backup has a higher revision, or is marked because the cluster was set back.
+    const mayBeLater = ({ revision, snapshots }: History): boolean =>
+      revision > newest.revision || snapshots.some(({ isRewound }) => isRewound);
+    if (others.some(mayBeLater)) {
+      reportDoubt(notes, `${sentence}, and another backup may be newer`);
+    } else {
+      notes.note(sentence);
+    }
   }
   return sorted;
 }
@@ -33,7 +54,7 @@ function isInFuture({ untilMs }: History): boolean {
 async function reordered(
   folder: ArchiveFolder,
   histories: readonly History[],
-  note: (sentence: string) => void,
+  notes: OrderNotes,
 ): Promise<readonly History[]> {
   const [named] = histories;
   if (named === undefined || histories.length === 1) {
@@ -69,12 +90,13 @@ async function reordered(
   const isMisnamed = isInFuture(named) || timed.slice(0, 1).some(isAhead);
   const [own, other] = await Promise.all([named, likely].map((one) => clusterOf(folder, one)));
   if (!isMisnamed && own !== null && other !== null && own !== other) {
-    note(
-      `warning: revision ${named.revision} of cluster ${own} counts as the newest because of its name, but revision ${likely.revision} of cluster ${other} was stored later`,
+    reportDoubt(
+      notes,
+      `revision ${named.revision} of cluster ${own} counts as the newest because of its name, but revision ${likely.revision} of cluster ${other} was stored later`,
     );
     return histories;
   }
-  note(
+  notes.note(
     `revision ${likely.revision} (${timeText(likely.untilMs)}) counts as newer than revision ${named.revision} (${timeText(named.untilMs)}), because one of these times comes from a wrong clock`,
   );
   return sorted;

@@ -4,6 +4,7 @@ import type { CommandContext } from "../shell/context.ts";
 import { encryptionOf } from "./encryption-options.ts";
 import { SnapshotOutput } from "./snapshot-output.ts";
 import { readState } from "./snapshot-source.ts";
+import { checkingCopies } from "./unfinished-copy.ts";
 import { asCliError } from "./snapshot-status.ts";
 import { resultLine } from "../shell/result.ts";
 
@@ -20,7 +21,8 @@ export async function snapshotExport(context: CommandContext): Promise<ExitCode>
       ? given
       : await BackupEncryption.open({ keyPath: null, recipients: [] });
     using output = await SnapshotOutput.open(context, target, { replaces: false, encryption });
-    const snapshot = await readState(context, path);
+    // etcd cannot keep a tenant closed, so a part of a copy would pass for all of its keys.
+    const snapshot = checkingCopies(context, await readState(context, path), () => true);
     for (const lost of await output.export(snapshot)) {
       terminal.note(lost);
     }

@@ -15,12 +15,14 @@ import { clientTarget } from "../connect/client-target.ts";
 import { notesOf } from "../connect/failure-texts.ts";
 import { integerOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
+import { runAmended } from "../shell/refusal.ts";
 import {
   memberAheadMs,
   saveFromAnyMember,
   type SnapshotRequest,
 } from "../../../backup/adapters/member-snapshot.ts";
 import { type BackupNotes, saveBackup } from "../../../backup/adapters/save-backup.ts";
+import { harmlessFolder } from "../../../backup/adapters/folder-takeover.ts";
 import { ownersIn } from "../../../backup/adapters/snapshot-owners.ts";
 import { saveAbandoned } from "./abandoned-snapshot.ts";
 import { asKeptFolder } from "./backup-path.ts";
@@ -47,8 +49,11 @@ export async function snapshotSave(context: CommandContext): Promise<ExitCode> {
     }
     const kept = await asKeptFolder(path);
     if (context.command.flags.has("keep-forever") || kept !== null) {
-      await saveToFolder(context, await keptFolderAt(context, kept ?? path, retention), null);
-      return EXIT_CODE.ok;
+      return await saveToFolder(
+        context,
+        await keptFolderAt(context, kept ?? path, retention),
+        null,
+      );
     }
     const found = await folderAt(context, path);
     isForFolder = found !== null;
@@ -64,8 +69,7 @@ export async function snapshotSave(context: CommandContext): Promise<ExitCode> {
       describeSnapshot(context, { path, saved, print: output.print });
       return EXIT_CODE.ok;
     }
-    await saveToFolder(context, found, retention);
-    return EXIT_CODE.ok;
+    return await saveToFolder(context, found, retention);
   } catch (error) {
     if (isForFolder && error instanceof EtcdError && isAtStandby(error.failure)) {
       context.terminal.note(
@@ -102,18 +106,27 @@ function isAtStandby(failure: EtcdFailure | null): boolean {
         failure.problem.state === "target";
 }
 
+/**
+ * A snapshot never takes the place of another cluster's backups by mistake. It goes into a
+ * subfolder then, because a refusal would leave this cluster without a backup.
+ */
 async function saveToFolder(
   context: CommandContext,
-  folder: SnapshotObject,
+  named: SnapshotObject,
   retention: Retention | null,
-): Promise<void> {
-  const { destination } = folder;
+): Promise<ExitCode> {
+  const { destination } = named;
+  let folder = named;
   const request = await requestOf(context);
   // If this machine and the member disagree about the time, each use takes the safer one. A name
   // that is too early would get this snapshot deleted, and a present that is too late the others.
   let aheadMs = 0;
-  const { key, saved, noHash } = await saveBackup(folder, {
+  const { key, saved, noHash } = await saveBackup(named, {
     ...request,
+    folderFor: async (header) => {
+      folder = context.command.flags.has("take-over") ? named : await harmlessFolder(named, header);
+      return folder;
+    },
     timeAt: async (member) => {
       const foundMs = (await memberAheadMs(member, request)) ?? 0;
       aheadMs = Math.abs(foundMs) > SKEW_MAX_MS ? foundMs : 0;
@@ -136,6 +149,13 @@ async function saveToFolder(
   const wrongClock = `a clock is wrong: it is ${timeText(ownMs)} on the machine that saved the backup, but ${timeText(ownMs + aheadMs)} on the member`;
   const warnings = aheadMs === 0 ? [] : [wrongClock];
   describeSnapshot(context, { path: destination.locationOf(key), saved, warnings, ...pruned });
+  if (folder === named) {
+    return EXIT_CODE.ok;
+  }
+  context.terminal.note(
+    `${destination.locationOf(named.key)} has the backups of another cluster, so the snapshot was saved in a subfolder. Give each cluster a folder of its own. If this cluster replaces the other, ${runAmended(context, { options: { "take-over": true } })}`,
+  );
+  return EXIT_CODE.failure;
 }
 
 /**

@@ -6,19 +6,22 @@ import type { RestoreTarget } from "../../../backup/archive/restore-plan.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
 import { parseSnapshotName } from "../../../backup/snapshot-names.ts";
+import { WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
 import { parseTime, TIME_FORMS } from "../../../operator/crd/rfc3339.ts";
 import { earlierSnapshot } from "../../../snapshot-files/earlier-snapshot.ts";
 import { namingClosedTenants } from "../../../snapshot-files/restored-users.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
-import { openArchivedState } from "./archived-state.ts";
+import { type ArchivedState, openArchivedState } from "./archived-state.ts";
 import { machineOfFolder, noEarlierState, positionText } from "./custom-backups.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { type Command, integerOption, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
+import { Refusal } from "../shell/refusal.ts";
 import { findSavedFolder } from "./saved-folder.ts";
 import { findDestination, isFolderInBucket } from "./snapshot-destination.ts";
 import { asCliError, readSnapshot } from "./snapshot-status.ts";
+import { checkingCopies } from "./unfinished-copy.ts";
 
 /**
  * Opens the state to restore from a snapshot file or a backup folder: the newest state, or the one
@@ -27,6 +30,12 @@ import { asCliError, readSnapshot } from "./snapshot-status.ts";
  * @throws CliError
  */
 export async function readState(context: CommandContext, path: string): Promise<Snapshot> {
+  // A tenant that was being copied stays closed in a restored cluster, but the cluster is opened.
+  const isWhole = (keyspace: string): boolean => keyspace === WHOLE_KEYSPACE;
+  return checkingCopies(context, await openState(context, path), isWhole);
+}
+
+async function openState(context: CommandContext, path: string): Promise<Snapshot> {
   const target = targetOf(context.command);
   try {
     const object = await findDestination(context, path);
@@ -36,7 +45,7 @@ export async function readState(context: CommandContext, path: string): Promise<
         : await readSingle(context, { path, object }, target);
     if (whole === null) {
       const folder = await findSavedFolder(context, path);
-      return namingClosedTenants(await fromFolder(context, folder, target));
+      return namingClosedTenants(await fromFolder(context, { folder, path }, target));
     }
     if (whole.stateMachine !== undefined && target.kind === "revision") {
       throw noEarlierState("--to-revision", whole.stateMachine);
@@ -91,7 +100,7 @@ async function readSingle(
 
 async function fromFolder(
   context: CommandContext,
-  folder: ArchiveFolder,
+  { folder, path }: { readonly folder: ArchiveFolder; readonly path: string },
   target: RestoreTarget,
 ): Promise<Snapshot> {
   const { terminal, signal } = context;
@@ -102,15 +111,43 @@ async function fromFolder(
   if (machine !== null) {
     throw noEarlierState(`--${option}`, machine);
   }
-  const { snapshot, timeMs, base } = await openArchivedState(folder, {
+  const doubts: string[] = [];
+  const state = await openArchivedState(folder, {
     target,
     timeline: context.command.values.get("timeline"),
     signal,
     note: (sentence) => terminal.note(sentence),
+    doubt: (sentence) => doubts.push(sentence),
     progress: progressNotes(context),
   });
+  if (doubts.length > 0) {
+    throw unsureOfNewest(context, { path, state, doubts });
+  }
+  const { snapshot, timeMs, base } = state;
   terminal.note(`found ${positionText(snapshot)} (${timeText(timeMs)}), from ${base}`);
   return { ...snapshot, savedAtMs: timeMs };
+}
+
+/** Whoever names the state has made the choice. That also works in the spec of a RaftCluster. */
+function unsureOfNewest(
+  context: CommandContext,
+  found: { path: string; state: ArchivedState; doubts: readonly string[] },
+): CliError {
+  const { snapshot, timeMs, base, timeline, isOnlyMatch } = found.state;
+  const why = (field: string): string =>
+    `${positionText(snapshot)} (${timeText(timeMs)}) may not be the newest state: ${found.doubts.join("; ")}. Choose a state from those that the command backups lists, in spec.bootstrap.restore with ${field}`;
+  if (timeline !== null || (isOnlyMatch && snapshot.stateMachine === undefined)) {
+    const options = { "to-revision": String(snapshot.revision), ...(timeline && { timeline }) };
+    return new Refusal(context, why("toRevision"), { options });
+  }
+  const { values, arguments: given } = context.command;
+  return new Refusal(
+    context,
+    why("the path of a file"),
+    values.has("from")
+      ? { options: { from: base } }
+      : { arguments: given.with(given.indexOf(found.path), base) },
+  );
 }
 
 /** @throws CliError */

@@ -13,6 +13,7 @@ import {
   OPTIONAL_CLUSTER,
   REQUEST,
   TRANSFER_TIMEOUT,
+  UNFINISHED_COPY,
 } from "./row.ts";
 
 const ONE_FILE = { usage: "FILE", arguments: { min: 1, kinds: ["path"] } } as const;
@@ -28,12 +29,17 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
       "keep-days",
       "keep-forever",
       "standby",
+      "take-over",
       "abandoned",
+      "accept-data-loss",
       ...ENCRYPTION,
       ...BUCKETS,
       ...CLIENT,
     ],
-    explains: { timeout: TRANSFER_TIMEOUT },
+    explains: {
+      "accept-data-loss": "with --abandoned, save even if some old volumes cannot be read",
+      timeout: TRANSFER_TIMEOUT,
+    },
     summary: "back up all keys and their history, or all rows",
     details:
       "FILE can be a file, s3://BUCKET/KEY, az://ACCOUNT/CONTAINER/KEY, gs://BUCKET/KEY, or - for standard output. If it ends with a slash, it is a FOLDER/ in which the snapshot gets a new name.",
@@ -105,6 +111,7 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
       "in-place",
       "state-machine",
       "data-dir",
+      "accept-data-loss",
       "skip-hash-check",
       "encryption-key",
       ...BUCKETS,
@@ -116,6 +123,7 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
         "restore into this folder as the volume of one member, instead of a local cluster",
       "state-machine":
         "the module that the restored cluster runs, which is checked against the backup first",
+      "accept-data-loss": UNFINISHED_COPY,
       namespace: "the new cluster's namespace (default: default)",
       "users-from-backup":
         "for a cluster without an operator, keep the old credentials of the managed users instead of locking them",
@@ -204,7 +212,15 @@ export const BACKUP_COMMANDS: readonly CommandRow[] = forTask("Back up and resto
     name: "snapshot export",
     usage: "FILE ETCD-FILE",
     arguments: { min: 2, kinds: ["path", "path"] },
-    options: [...EARLIER, "skip-hash-check", ...ENCRYPTION, ...BUCKETS, ...JSON_OUTPUT],
+    options: [
+      ...EARLIER,
+      "accept-data-loss",
+      "skip-hash-check",
+      ...ENCRYPTION,
+      ...BUCKETS,
+      ...JSON_OUTPUT,
+    ],
+    explains: { "accept-data-loss": UNFINISHED_COPY },
     summary: "convert a snapshot to etcd's format",
     details: "etcdutl can restore the new file, which is encrypted only with --recipient.",
     examples: { "Convert a snapshot": "raftctl snapshot export demo.snapshot etcd.snapshot" },

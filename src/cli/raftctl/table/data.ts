@@ -6,6 +6,7 @@ import {
   JSON_LINES,
   BUCKETS,
   TRANSFER_TIMEOUT,
+  UNFINISHED_COPY,
 } from "./row.ts";
 
 const ONE_KEY = { usage: "KEY", arguments: { min: 1, kinds: ["text"] } } as const;
@@ -107,6 +108,8 @@ export const DATA_COMMANDS: readonly CommandRow[] = forTask("Read and write", [
       ...EARLIER,
       "dry-run",
       "prune",
+      "include-leased",
+      "accept-data-loss",
       "yes",
       "skip-hash-check",
       "data-dir",
@@ -117,12 +120,13 @@ export const DATA_COMMANDS: readonly CommandRow[] = forTask("Read and write", [
     explains: {
       "to-revision": "use the state at this revision; without FILE, read it from the history",
       "dry-run": "list the differences, and change nothing",
+      "accept-data-loss": UNFINISHED_COPY,
       json: JSON_LINES,
       timeout: TRANSFER_TIMEOUT,
     },
     summary: "bring back the keys under one prefix from a backup",
     details:
-      "FILE is a snapshot of raftctl or etcd, or a FOLDER/ of backups. The keys are restored by ordinary writes, and no lease is changed. Keys whose lease has ended are skipped and listed. The exit code is 1 if a key was left out because a client wrote it during the restore.",
+      "FILE is a snapshot of raftctl or etcd, or a FOLDER/ of backups. The keys are restored by ordinary writes, and no lease is changed. Keys that have a lease, now or in the backup, are skipped and listed. The exit code is 1 if a key was left out because a client wrote it during the restore.",
     examples: {
       "See how app/ differs from a backup": "raftctl kv restore app/ demo.snapshot --dry-run",
       "Set app/ back to revision 815 of the history":

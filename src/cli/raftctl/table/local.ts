@@ -16,7 +16,15 @@ export const LOCAL_COMMANDS: readonly CommandRow[] = forTask("Run a cluster on t
     name: "local up",
     ...OPTIONAL_CLUSTER,
     usage: "[NAME | -f FILE]",
-    options: ["detach", "replicas", "file", "state-machine", "yes", ...CHANGE],
+    options: [
+      "detach",
+      "replicas",
+      "file",
+      "state-machine",
+      "accept-changed-indexes",
+      "yes",
+      ...CHANGE,
+    ],
     explains: {
       replicas: "the number of members, from 1 to 9 (default: 3 for a new cluster)",
       file: "the manifest with a RaftCluster and its RaftUsers, or - for standard input",

@@ -43,4 +43,6 @@ export const OPTIONAL_CLUSTER: Arguments = {
 /** The help for `--timeout` in a command that then reads a whole snapshot. */
 export const TRANSFER_TIMEOUT =
   "how long to wait for a response, such as 30s or 2m; the transfer of the data may take longer";
+/** The help for `--accept-data-loss` in a command that reads a backup. */
+export const UNFINISHED_COPY = "use the backup even if a mirror had copied only a part of its keys";
 export const JSON_LINES = "print one JSON object on each line";

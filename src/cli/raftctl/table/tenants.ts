@@ -9,6 +9,7 @@ import {
   OPTIONAL_CLUSTER,
   REQUEST,
   TRANSFER_TIMEOUT,
+  UNFINISHED_COPY,
 } from "./row.ts";
 
 const CREDENTIAL = ["admin-token", "members-ca", "users-ca", "all"] as const;
@@ -50,6 +51,8 @@ export const TENANT_COMMANDS: readonly CommandRow[] = forTask("Manage tenants an
       ...EARLIER,
       "keep-revision",
       "cancel",
+      "ignore-clients",
+      "accept-data-loss",
       "skip-hash-check",
       "data-dir",
       "yes",
@@ -58,9 +61,10 @@ export const TENANT_COMMANDS: readonly CommandRow[] = forTask("Manage tenants an
       ...CLIENT,
     ],
     explains: {
-      "from-tenant": "the tenant to read from a cluster's backup (default: TENANT)",
+      "from-tenant": "the tenant to take from the backup; needed if that is not TENANT itself",
       "keep-revision":
         "for a migration, keep the leases, and raise the revision no further than the backup's",
+      "accept-data-loss": UNFINISHED_COPY,
       cancel: "undo an unfinished restore; give no FILE then",
       timeout: TRANSFER_TIMEOUT,
     },
@@ -68,6 +72,7 @@ export const TENANT_COMMANDS: readonly CommandRow[] = forTask("Manage tenants an
     details: "FILE is a snapshot of raftctl or etcd, or a FOLDER/ of backups.",
     examples: {
       "Restore a tenant from its own snapshot": "raftctl tenant restore team-a/vc1 vc1.snapshot",
+      "Copy a tenant": "raftctl tenant restore team-a/vc2 vc1.snapshot --from-tenant team-a/vc1",
       "Set a tenant back to a certain time":
         "raftctl tenant restore team-a/vc1 backups/ --to-time 2026-03-10T14:31:59Z",
     },

@@ -6,6 +6,7 @@ import { worded } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
+import { Refusal } from "../shell/refusal.ts";
 import { asCliError } from "../snapshot/snapshot-status.ts";
 
 /** Connects a restore of keys to the command line and the terminal. */
@@ -37,7 +38,7 @@ export async function explaining<Result>(
     return await work();
   } catch (error) {
     const failure = signal.aborted ? worded(error) : asCliError(error, parent);
-    if (!(failure instanceof CliError || signal.aborted)) {
+    if (error instanceof Refusal || !(failure instanceof CliError || signal.aborted)) {
       throw error;
     }
     throw new CliError(

@@ -6,7 +6,7 @@ import { TenantClient } from "../../../key-restore/tenant-client.ts";
 import type { Difference } from "../../../key-restore/tenant-difference.ts";
 import { TenantGate } from "../../../key-restore/tenant-gate.ts";
 import { type RestoreParts, TenantRestore } from "../../../key-restore/tenant-restore.ts";
-import { fitOf } from "../../../snapshot-files/file-fit.ts";
+import { isNamedBy } from "../../../snapshot-files/file-fit.ts";
 import { withTenantKeys } from "../../../snapshot-files/tenant-keys.ts";
 import { escapeControls } from "../../../utils/printable.ts";
 import { errorText } from "../../../utils/thrown.ts";
@@ -16,8 +16,10 @@ import { worded } from "../connect/failure-texts.ts";
 import { usage } from "../shell/command-line.ts";
 import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
+import { Refusal } from "../shell/refusal.ts";
 import { readState } from "../snapshot/snapshot-source.ts";
 import { asCliError } from "../snapshot/snapshot-status.ts";
+import { checkCopies } from "../snapshot/unfinished-copy.ts";
 import { explaining, restoreRunOf } from "./restore-reports.ts";
 import { tenantTarget } from "./tenant-target.ts";
 
@@ -44,18 +46,73 @@ export async function tenantRestore(context: CommandContext): Promise<ExitCode> 
     return await withTenantKeys({ snapshot, parent, signal, ...choice }, (saved) =>
       // Open new connections to the members for writing the tenant's keys. Reading the backup may
       // have taken so long that the login from the start of the command has expired.
-      withAllMembers(context, name, async (members) =>
-        new RestoreDialogue(context, {
-          gate: await TenantGate.find(members[0]),
-          members,
-          snapshot,
-          saved,
-          keepsRevision: command.flags.has("keep-revision"),
-        }).run(),
-      ),
+      withAllMembers(context, name, async (members) => {
+        const gate = await TenantGate.find(members[0]);
+        const keepsRevision = command.flags.has("keep-revision");
+        const parts = { gate, members, snapshot, saved, keepsRevision };
+        const otherTenant = await checkedSource(context, parts);
+        await checkRevision(context, parts);
+        return await new RestoreDialogue(context, parts, otherTenant).run();
+      }),
     );
   } catch (error) {
     throw asCliError(error, parent);
+  }
+}
+
+/**
+ * Returns the name of the backup's tenant if that is another one than the tenant to restore, and
+ * otherwise null. Without both identities, the names decide. A snapshot of etcd has neither.
+ *
+ * @throws CliError if `--from-tenant` does not name that other tenant, or if the keys are only a
+ * part of a mirror's copy.
+ */
+async function checkedSource(
+  context: CommandContext,
+  { members: [tenant], snapshot, saved }: RestoreParts,
+): Promise<string | null> {
+  checkCopies(context, saved.unfinishedCopies);
+  const source = snapshot.tenant ?? saved.prefix;
+  if (source === null) {
+    return null;
+  }
+  const { name, prefix } = tenant;
+  const hasSameName = isNamedBy(source, [name, prefix]);
+  const identity = await tenant.identity();
+  const areKnown = identity !== undefined && saved.identity !== undefined;
+  if (areKnown ? identity === saved.identity : hasSameName) {
+    return null;
+  }
+  if (!context.command.values.has("from-tenant")) {
+    const other = hasSameName
+      ? `another tenant with the name ${name}, which was deleted or is in another cluster`
+      : `another tenant, ${escapeControls(source)}`;
+    throw new Refusal(context, `the backup is of ${other}, and ${name} would get all of its data`, {
+      options: { "from-tenant": source },
+    });
+  }
+  return escapeControls(source);
+}
+
+/**
+ * Only a restore that closes the tenant can raise the cluster's revision.
+ *
+ * @throws CliError if clients would see the revision go back, and the user has not accepted that.
+ */
+async function checkRevision(
+  context: CommandContext,
+  { members: [tenant], gate, snapshot, keepsRevision }: RestoreParts,
+): Promise<void> {
+  if (gate !== null || keepsRevision === true) {
+    return;
+  }
+  const revision = await tenant.revision();
+  if (snapshot.revision > revision) {
+    throw new Refusal(
+      context,
+      `the backup has revision ${snapshot.revision}, but this login cannot raise the cluster's revision ${revision}, so clients that remember revisions would miss changes. Restore with administrative access, or restart all such clients afterwards`,
+      { options: { "keep-revision": true } },
+    );
   }
 }
 
@@ -135,8 +192,11 @@ class RestoreDialogue {
   readonly #parts: RestoreParts;
   readonly #tenant: TenantClient;
   readonly #engine: TenantRestore;
+  /** The tenant that is being copied, or null if the backup is the tenant's own. */
+  readonly #otherTenant: string | null;
 
-  constructor(context: CommandContext, parts: RestoreParts) {
+  constructor(context: CommandContext, parts: RestoreParts, otherTenant: string | null) {
+    this.#otherTenant = otherTenant;
     this.#context = context;
     this.#run = restoreRunOf(context);
     this.#parts = parts;
@@ -166,7 +226,8 @@ class RestoreDialogue {
     const { name } = this.#tenant;
     const revision = await this.#engine.run({
       confirm: async (difference, capacity) => {
-        this.#warn(capacity);
+        this.#checkClients(capacity);
+        this.#noteRaise();
         return difference.presentKeys === 0 || (await this.#confirm(difference));
       },
       changedMeanwhile: (changed) =>
@@ -182,56 +243,39 @@ class RestoreDialogue {
     return EXIT_CODE.ok;
   }
 
-  #warn({ watches }: TenantCapacity): void {
-    const { terminal } = this.#context;
-    const { name } = this.#tenant;
-    const other = this.#otherTenant();
-    if (other !== null) {
-      terminal.note(
-        `warning: this is a backup of another tenant, so ${name} gets the data of ${other}, including its secrets`,
-      );
+  /** @throws CliError if clients would work with half a restore. */
+  #checkClients({ watches }: TenantCapacity): void {
+    const { command, terminal } = this.#context;
+    if (watches === 0) {
+      return;
     }
-    const { gate, snapshot, saved } = this.#parts;
-    const identity = gate?.found.identity ?? saved.identity;
-    if (saved.prefix === this.#tenant.prefix && identity !== saved.identity) {
+    const clients = `${this.#tenant.name} still has clients (open watches: ${watches})`;
+    if (this.#parts.gate !== null) {
       terminal.note(
-        `warning: the backup has another tenant with the name ${name}, which was deleted or is in another cluster: make sure that its keys belong to the same team`,
+        `${clients}, which are refused during the restore, and then have to read everything again`,
       );
-    }
-    if (saved.isMirrorTarget) {
-      terminal.note(
-        "warning: this backup was taken while a mirror was copying into the tenant, so it is complete only if that mirror had reached the phase Following",
-      );
-    }
-    if (gate !== null && snapshot.revision > gate.found.revision) {
-      terminal.note(
-        `the revision of the whole cluster will rise from ${gate.found.revision} to above ${snapshot.revision}`,
-      );
-    }
-    if (watches > 0) {
-      const effect =
-        gate === null ? "see a mix of old and restored keys" : "be refused during the restore";
-      terminal.note(
-        `warning: ${name} still has clients (open watches: ${watches}). Stop them first, or they will ${effect} and may overwrite the restored keys`,
+    } else if (!command.flags.has("ignore-clients")) {
+      throw new Refusal(
+        this.#context,
+        `${clients}, and this login cannot close it, so they would see a mix of old and restored keys. Stop them, or restore with administrative access`,
+        { options: { "ignore-clients": true } },
       );
     }
   }
 
-  /**
-   * If the backup was written by `raftctl tenant save` for another tenant than the one being
-   * restored, returns that tenant's name, and otherwise null. Such a backup is accepted, because
-   * that is how a tenant is copied or renamed, but it may be a mistake.
-   */
-  #otherTenant(): string | null {
-    const { name, prefix } = this.#tenant;
-    const fit = fitOf(this.#parts.snapshot, { kind: "tenant", names: [name, prefix] });
-    return fit.kind === "otherTenant" ? fit.tenant : null;
+  #noteRaise(): void {
+    const { gate, snapshot } = this.#parts;
+    if (gate !== null && snapshot.revision > gate.found.revision) {
+      this.#context.terminal.note(
+        `the revision of the whole cluster will rise from ${gate.found.revision} to above ${snapshot.revision}`,
+      );
+    }
   }
 
   async #confirm({ presentKeys, puts, deletions }: Difference): Promise<boolean> {
     const { snapshot, saved } = this.#parts;
     const source = saved.prefix === null ? snapshot.origin : `tenant ${saved.prefix}`;
-    const caution = this.#otherTenant() === null ? "" : "This is the backup of ANOTHER tenant. ";
+    const caution = this.#otherTenant === null ? "" : "This is the backup of ANOTHER tenant. ";
     return await confirm(
       this.#context,
       `${caution}The ${presentKeys} keys of ${this.#tenant.name} will be replaced by the ${saved.count} that ${source} had at revision ${snapshot.revision}, with ${puts} puts and ${deletions} deletions. Stop its clients first.`,
@@ -241,7 +285,7 @@ class RestoreDialogue {
   #report(revision: number): void {
     const { command, terminal } = this.#context;
     const { gate, snapshot, saved } = this.#parts;
-    const other = this.#otherTenant();
+    const other = this.#otherTenant;
     const next = gate?.otherReasons.length ? "" : ": start its clients";
     terminal.out(
       command.flags.has("json")

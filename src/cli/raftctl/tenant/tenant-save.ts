@@ -43,7 +43,9 @@ export async function withSnapshotOf<Result>(
   const progress = progressNotes(context);
   const options = await tenantTarget(context, name);
   const { startingOver } = notesOf(context);
-  return await TenantClient.readAnywhere({ options, startingOver }, name, async (tenant) =>
-    save(tenantSnapshot(await tenant.state((keys) => progress(`read ${keys} keys`)))),
-  );
+  return await TenantClient.readAnywhere({ options, startingOver }, name, async (tenant) => {
+    const tenantIdentity = await tenant.identity();
+    const state = await tenant.state((keys) => progress(`read ${keys} keys`));
+    return await save({ ...tenantSnapshot(state), tenantIdentity });
+  });
 }

@@ -54,7 +54,15 @@ function shell(script: string): void {
 
 async function restore(...args: readonly string[]): Promise<readonly [number, string]> {
   const volume = await mkdtemp(join(root, "volume-"));
-  return await runRaftctl("snapshot", "restore", folder, `--data-dir=${volume}`, ...args);
+  const keeps = args.some((arg) => arg.startsWith("--raise")) ? [] : ["--keep-revision"];
+  return await runRaftctl("snapshot", "restore", folder, `--data-dir=${volume}`, ...keeps, ...args);
+}
+
+/** Checks that a restore of the newest state is refused, and runs the command that it suggests. */
+async function restoreDespite(doubt: string): Promise<readonly [number, string]> {
+  const [code, text] = await restore();
+  expect([code, text]).toEqual(failed(78, doubt));
+  return await runRaftctl(...(text.split("run: raftctl ")[1] ?? "").split(" "));
 }
 
 const restored = (revision: number): unknown => [
@@ -125,6 +133,16 @@ describe("the newest backup of a folder", () => {
     await expectNewest(4);
   });
 
+  it("is in doubt while another cluster has a later snapshot in a subfolder", async () => {
+    const foreign = await save(2, 6, "v", "other");
+    shell(`mkdir -p other-clusters/other; mv ${foreign}* other-clusters/other`);
+    await save(1, 3);
+    expect(await restoreDespite("other-clusters/ has a later snapshot")).toEqual(restored(3));
+
+    await save(3, 4);
+    await expectNewest(4);
+  });
+
   it("is a snapshot if changes/ was removed under a running archiver", async () => {
     await save(1, 3);
     const writeChanges = async (number: number): Promise<void> => {
@@ -139,8 +157,10 @@ describe("the newest backup of a folder", () => {
       await writeFile(join(folder, name), "");
     };
     await writeChanges(5);
-    for (const text of await expectNewest(3)) {
-      expect(text).toContain("the archive reached revision 9 (2026-03-10T02:00:00Z), but");
+    const removed = "the archive reached revision 9 (2026-03-10T02:00:00Z), but";
+    expect(await restoreDespite(removed)).toEqual(restored(3));
+    for (const command of [["backups"], ["snapshot", "verify"]]) {
+      expect(await runRaftctl(...command, folder)).toEqual([0, expect.stringContaining(removed)]);
     }
     expect((await restore("--to-revision=9"))[0]).toBe(78);
 
@@ -150,14 +170,16 @@ describe("the newest backup of a folder", () => {
   });
 });
 
-it("warns of a lost change file in a restore and in the list of backups", async () => {
+it("does not take a snapshot for the newest state if later change files are lost", async () => {
   const name = await save(1, 3);
   shell(`touch changes/${name}.w.base changes/20260310T020000Z.w.1.uploaded`);
   const warning = /warning: files of the archive .* the change file of 2026-03-10T02:00:00Z/;
 
-  for (const result of [await restore(), await runRaftctl("backups", folder)]) {
-    expect(result).toEqual([0, expect.stringMatching(warning)]);
-  }
+  expect(await restoreDespite("change files of a later time are missing")).toEqual(restored(3));
+  expect(await runRaftctl("backups", folder)).toEqual([0, expect.stringMatching(warning)]);
+
+  await save(3, 4);
+  expect(await restore()).toEqual(restored(4));
 });
 
 it("restores the timeline that --timeline names", async () => {
@@ -406,6 +428,26 @@ describe("a snapshot from a wrong clock", () => {
     await saveAt(3, at(2), nowMs, "restored");
     await writeFile(join(folder, `${snapshotName(at(2), 3)}.rewound`), "5\n");
     await expectNewest(3);
+  });
+
+  it("is only restored on request if another cluster's snapshot was stored later", async () => {
+    await saveAt(3, at(3), at(3));
+    await saveAt(5, at(4) - YEAR_MS, at(4), "other");
+
+    expect(await restoreDespite("of cluster other was stored later")).toEqual(restored(3));
+  });
+
+  it("is only restored on request if a rollback may be later than its future time", async () => {
+    const nowMs = Date.now();
+    await saveAt(5, nowMs + 2 * YEAR_MS, nowMs + 2 * YEAR_MS);
+    await saveAt(5, nowMs + YEAR_MS, nowMs + YEAR_MS, "restored");
+    await writeFile(join(folder, `${snapshotName(nowMs + YEAR_MS, 5)}.rewound`), "6\n");
+
+    // The revision does not tell the two apart, so the suggestion names the file.
+    expect(await restoreDespite("another backup may be newer")).toEqual([
+      0,
+      expect.not.stringContaining("found revision"),
+    ]);
   });
 
   it("is taken for the newest although its name is a year behind", async () => {

@@ -1,0 +1,58 @@
+import type { SnapshotFileHeader } from "../../api/maintenance/snapshot-file.ts";
+import { etcdClusterId } from "../../api/response-header.ts";
+import { withoutKeptFolder } from "../../utils/kept-backups.ts";
+import { archiveIndexOf } from "../archive/archive-index.ts";
+import { WrongKeysError } from "../archive/encryption-check.ts";
+import { BackupError } from "../backup-error.ts";
+import { newestClaims } from "../cluster-claims.ts";
+import { OTHER_CLUSTERS_FOLDER, storedNames } from "../snapshot-names.ts";
+import type { SnapshotObject } from "./snapshot-object.ts";
+import { isFolderOf, readableCluster } from "./snapshot-owners.ts";
+
+/**
+ * Returns the folder in which a snapshot takes the place of no other cluster's backups. That is
+ * `named`, unless its newest snapshot is of a cluster that the saved one has not replaced.
+ */
+export async function harmlessFolder(
+  named: SnapshotObject,
+  { clusterId, replacedClusterIds = [] }: SnapshotFileHeader,
+): Promise<SnapshotObject> {
+  const owner = await otherOwnerOf(named, clusterId);
+  if (owner === null || replacedClusterIds.includes(etcdClusterId(owner))) {
+    return named;
+  }
+  const whole = withoutKeptFolder(named.key);
+  const own = `${whole}${OTHER_CLUSTERS_FOLDER}${encodeURIComponent(clusterId)}/`;
+  return { ...named, key: `${own}${named.key.slice(whole.length)}` };
+}
+
+/** Returns the id of the cluster with the newest snapshot, if that is known to be another one. */
+async function otherOwnerOf(
+  { destination, key }: SnapshotObject,
+  clusterId: string,
+): Promise<string | null> {
+  const folder = { destination, key: withoutKeptFolder(key) };
+  if (isFolderOf(folder, clusterId)) {
+    return null;
+  }
+  try {
+    const keys = [...storedNames(await destination.list(folder.key)).keys()];
+    const nameOf = (one: string): string => withoutKeptFolder(one.slice(folder.key.length));
+    const { snapshots, claims } = archiveIndexOf(keys.map(nameOf));
+    const newest = snapshots.toSorted((a, b) => a.timeMs - b.timeMs).at(-1);
+    const newestKey = keys.find((one) => nameOf(one) === newest?.name);
+    const claimed = newestClaims(claims, "snapshots").map((claim) => claim.clusterId);
+    const owners =
+      claimed.length > 0 || newestKey === undefined
+        ? claimed
+        : [await readableCluster({ destination, key: newestKey })];
+    return owners.includes(clusterId) ? null : (owners[0] ?? null);
+  } catch (error) {
+    // A folder that may only be written still gets its backup. The comparison after the upload
+    // fails in the same way, and reports it.
+    if (error instanceof BackupError || error instanceof WrongKeysError) {
+      return null;
+    }
+    throw error;
+  }
+}
