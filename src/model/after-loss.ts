@@ -8,7 +8,6 @@
  * time to live. A mark is made with existing log entries, so it needs no format version, and no
  * emergency has to wait for an absent member to support one.
  */
-import { type Int64, toInt64 } from "../utils/bytes.ts";
 import { type CopiedLease, type Gate, type OpenKeyspace, WHOLE_KEYSPACE } from "./keyspaces.ts";
 import { raisedRevision } from "./raised-revision.ts";
 
@@ -27,8 +26,8 @@ export const NO_LOSS_MARK: CopiedLease = { id: LOSS_MARK.id, ttl: 0, owner: 0 };
 export const NEW_LOSS_MARK: readonly CopiedLease[] = [NO_LOSS_MARK, { ...LOSS_MARK, owner: 0 }];
 
 /** Takes a stored id, and the secret number of the tenant that owns the lease, if any. */
-export function isLossMark(id: Int64, { owner }: { readonly owner?: number }): boolean {
-  return (owner === undefined ? id : toInt64(BigInt(id) ^ BigInt(owner))) === LOSS_MARK.id;
+export function isLossMark(id: number | bigint, { owner }: { readonly owner?: number }): boolean {
+  return (owner === undefined ? id : Number(BigInt(id) ^ BigInt(owner))) === LOSS_MARK.id;
 }
 
 /** What is known about the lost writes. */

@@ -1,7 +1,7 @@
 import { LaterRevisionStage } from "../state-machine/kv/snapshots/later-revision.ts";
 import { FORMAT_VERSION_COMPACTION } from "../model/format-versions.ts";
 import type { Loss } from "../model/after-loss.ts";
-import { LOST_REVISIONS, raisedRevision } from "../model/raised-revision.ts";
+import { LOST_REVISIONS, RAISE_MIN, raisedRevision } from "../model/raised-revision.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**
@@ -34,7 +34,7 @@ export function laterSnapshot(snapshot: Snapshot, { later }: { readonly later: n
 export function raisedSnapshot(saved: Snapshot, loss: Loss, before = 0): Snapshot {
   const highestKnown = Math.max(loss.highestKnown, saved.revision);
   const revision =
-    before >= highestKnown + LOST_REVISIONS ? before : raisedRevision({ ...loss, highestKnown });
+    before >= highestKnown + RAISE_MIN ? before : raisedRevision({ ...loss, highestKnown });
   // A snapshot of etcd can already be above the highest revision that the rule gives.
   const later = revision > saved.revision ? revision - saved.revision : LOST_REVISIONS;
   return { ...laterSnapshot(saved, { later }), raisedFrom: saved.revision };

@@ -15,6 +15,8 @@ export interface Restore {
   readonly encryptionKey?: string;
   /** The options of the new member. */
   readonly args?: readonly string[];
+  /** The default is `--keep-revision`, which custom state machines and old releases refuse. */
+  readonly options?: readonly string[];
   /** Other builds than this package's. */
   readonly programs?: { readonly raftctl: string; readonly node: string };
 }
@@ -26,15 +28,16 @@ export interface Restore {
  * @throws Error if the restore fails, or if the member does not become ready.
  */
 export async function withRestoredNode<T>(
-  { source, revision, folder: parent, programs, encryptionKey, args = [] }: Restore,
+  { source, revision, folder: parent, programs, encryptionKey, options, args = [] }: Restore,
   read: (node: RaftNodeProcess) => Promise<T>,
 ): Promise<T> {
   const folder = await mkdtemp(join(parent, "restored-"));
   let node: RaftNodeProcess | null = null;
   try {
     const until = revision === undefined ? [] : [`--to-revision=${revision}`];
+    const keep = options ?? ["--keep-revision"];
     await runRaftctl(
-      ["snapshot", "restore", source, `--data-dir=${join(folder, "data")}`, ...until],
+      ["snapshot", "restore", source, `--data-dir=${join(folder, "data")}`, ...until, ...keep],
       { folder, encryptionKey, ...(programs && { program: programs.raftctl }) },
     );
     node = await RaftNodeProcess.start({

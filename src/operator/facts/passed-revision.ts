@@ -3,8 +3,8 @@ import type { ClusterObservation } from "./ask.ts";
 import { highestNumberOf } from "./restore-host.ts";
 
 /**
- * The revision is recorded in steps of this size, so that it rarely changes the status. A restore
- * or a recovery adds ten times as much, which also covers the revisions since the last step.
+ * The revision is recorded in steps of this size, so that it rarely changes the status. Above the
+ * floor, a restore adds ten times as much, which also covers the revisions since the last step.
  */
 const STEP = 100_000_000;
 
@@ -31,8 +31,8 @@ export function highestRevision({ cluster, pods }: ClusterObservation): number {
 }
 
 /**
- * Returns `status.passedRevision`. A raised revision can be hours ahead of the floor that follows
- * from the time, so only this record keeps it from being used again once all members are lost.
+ * Returns `status.passedRevision`. A revision can be ahead of the floor that follows from the time,
+ * and then only this record keeps it from being used again once all members are lost.
  */
 export function passedRevision(observation: ClusterObservation): number | undefined {
   return Math.floor(highestRevision(observation) / STEP) * STEP || undefined;

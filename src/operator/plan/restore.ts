@@ -147,7 +147,6 @@ function fill(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | n
         observation.cluster.spec.auth?.mode ??
         retainedAccess(observation).authMode;
       const order = { restore, request, image, access: presentAccess(mode, seen.users) };
-      // The restore raises the revision far above this one, which covers the writes until then.
       const above = highestRevision(observation);
       return { kind: "step", step: { kind: "fillRestoreVolume", order: { ...order, above } } };
     }
@@ -231,7 +230,7 @@ function prove(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | 
       ? fail(facts, "the present users could not be passed to the new volume within an hour")
       : first;
   }
-  const changed = isCarried ? null : whyOtherAuthMode(facts);
+  const changed = whyOutrun(facts) ?? (isCarried ? null : whyOtherAuthMode(facts));
   if (changed !== null) {
     return fail(facts, changed);
   }
@@ -245,6 +244,15 @@ function prove(facts: RestoreFacts, request: RestoreRequest): RestoreDecision | 
     });
   }
   return awaitOwner(facts, request, fresh);
+}
+
+/** The old cluster serves until the switch, and a tenant's restore or mirror can make it jump. */
+function whyOutrun({ observation, restore }: RestoreFacts): string | null {
+  const { revision: filled = 0, backupRevision = 0 } = restore.report ?? {};
+  const reached = highestRevision(observation);
+  return filled > backupRevision && reached >= filled
+    ? `the cluster has reached revision ${reached} since the backup was read, so the restored one would go back to ${filled}: restore it again`
+    : null;
 }
 
 /**

@@ -35,7 +35,7 @@ async function expectShown(
 }
 
 it.skipIf(!existsSync(PROGRAM))(
-  "a running kube-apiserver shows the right objects after a recovery and two restores (needs kube-apiserver)",
+  "a running kube-apiserver shows the right objects after a recovery and each kind of restore (needs kube-apiserver)",
   async () => {
     const raftctl = await RaftctlProcess.create(SPEC, { elections: "restarting" });
     const up = ["local", "up", "-f", raftctl.manifest, "--detach"];
@@ -79,5 +79,20 @@ it.skipIf(!existsSync(PROGRAM))(
       await create(server, name);
       await expectShown(plane, ["kept", "new", name]);
     }
+
+    // The new cluster gets the old one's address and certificates, as it would on Kubernetes.
+    await create(server, "unsaved");
+    await expectShown(plane, ["kept", "new", "twice", "unsaved"]);
+    const certificates = join(raftctl.root, "certificates");
+    await cp(join(folder, "tls"), certificates, { recursive: true });
+    await raftctl.succeed("local", "delete", "it", "--data", "--yes");
+    await raftctl.succeed("snapshot", "restore", backup, "it");
+    await cp(certificates, join(folder, "tls"), { recursive: true });
+    const samePort = { RAFTCTL_CLIENT_PORT: endpoint.split(":")[1] ?? "" };
+    const started = await raftctl.start([...up, "--timeout=600"], samePort).finished;
+    expect(started).toMatchObject({ code: 0 });
+    expect((await raftctl.ready()).endpoint).toBe(endpoint);
+    await create(server, "anew");
+    await expectShown(plane, ["anew", "kept", "new"]);
   },
 );

@@ -40,7 +40,7 @@ it("a new cluster begins with the snapshot of another one, its history included"
 
   const taken = await raftctl.run("snapshot", "restore", file, "it");
   expect(taken).toMatchObject({ code: 78, stderr: expect.stringContaining("another name") });
-  await done(raftctl, "snapshot", "restore", file, "back");
+  await done(raftctl, "snapshot", "restore", file, "back", "--keep-revision");
   const up = ["local", "up", "back", "--detach", "--timeout=600"];
   const ready = await done(raftctl, ...up);
   expect(ready.stdout).toContain("3 members accept connections");

@@ -11,7 +11,7 @@ import { MirrorSide, recordsOf } from "./mirror-stage.ts";
 /** Restores a snapshot to a new cluster, and returns root's client of it. */
 async function restore(path: string): Promise<UserClient> {
   const folder = await createNodeFolder();
-  const args = ["snapshot", "restore", path, "--data-dir", join(folder, "data")];
+  const args = ["snapshot", "restore", path, "--data-dir", join(folder, "data"), "--keep-revision"];
   await runRaftctl(args, { folder });
   const node = await RaftNodeProcess.spawn({ folder });
   onTestFinished(async () => {

@@ -27,7 +27,8 @@ export async function restoreOldCounter(
       folder,
       program: join(dirname(released), "raftctl.js"),
     });
-    const count = await withRestoredNode({ source, folder, args }, (restored) => add(restored, 2));
+    const restore = { source, folder, args, options: [] };
+    const count = await withRestoredNode(restore, (restored) => add(restored, 2));
     if (count !== "7") {
       throw new Error(`a counter of 5 was restored and raised by 2, but is ${count}`);
     }

@@ -170,6 +170,7 @@ class Backups {
         source,
         revision,
         folder,
+        ...(version === "old" && { options: [] }),
         programs: { raftctl: this.#raftctl(version), node: programs[version] },
       },
       readMoment,

@@ -15,6 +15,22 @@ describe("raisedRevision", () => {
     expect(raisedRevision({ highestKnown: 7, nowMs: nowMs + 2000 })).toBeGreaterThan(written);
   });
 
+  it("is above a cluster that was restored twice, although nobody knows its revision", () => {
+    const first = raisedRevision({ highestKnown: 7, nowMs });
+    const second = raisedRevision({ highestKnown: first + 9, nowMs: nowMs + 60_000 });
+    expect(second).toBeGreaterThan(first + 9);
+    for (const highestKnown of [7, first + 9]) {
+      expect(raisedRevision({ highestKnown, nowMs: nowMs + 120_000 })).toBeGreaterThan(
+        second + 1e6,
+      );
+    }
+  });
+
+  it("stays within the revisions that a log entry may have", () => {
+    const highestKnown = COPIED_REVISION_MAX - 5;
+    expect(raisedRevision({ highestKnown, nowMs })).toBe(COPIED_REVISION_MAX);
+  });
+
   it("leaves room for mirrors and further recoveries, however late the clock is", () => {
     const revision = raisedRevision({ highestKnown: 7, nowMs: Date.parse("9999-01-01") });
     expect(COPIED_REVISION_MAX - revision).toBeGreaterThan(3e13);

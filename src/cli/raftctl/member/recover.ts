@@ -1,6 +1,6 @@
 import type { AssignedNodeStatus } from "../../../operator/admin/admin-client.ts";
 import { type RaftCluster, RECOVER_FROM } from "../../../operator/crd/api-types.ts";
-import { LOST_REVISIONS } from "../../../model/raised-revision.ts";
+import { RAISE_MIN } from "../../../model/raised-revision.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { formatRecoverFrom } from "../../../operator/crd/recovery-request.ts";
 import { podOrdinal } from "../../../operator/crd/names.ts";
@@ -334,11 +334,11 @@ async function confirmRaise(
   const after = answer?.status?.state === "Assigned" ? answer.status : null;
   if (after === null) {
     terminal.note(
-      `WARNING: ${podName} did not say whether it has raised the revision. Unless status shows a revision above ${node.revision + LOST_REVISIONS}, restart all clients that watch or cache keys.`,
+      `WARNING: ${podName} did not say whether it has raised the revision. Unless status shows a revision above ${node.revision + RAISE_MIN}, restart all clients that watch or cache keys.`,
     );
     return false;
   }
-  const isRaised = after.revision >= node.revision + LOST_REVISIONS;
+  const isRaised = after.revision >= node.revision + RAISE_MIN;
   if (!isRaised) {
     terminal.note(
       keptWarning(
@@ -360,7 +360,7 @@ async function confirmIndexRaise(
   const own = endpoints.filter(({ name }) => name === podName);
   const [answer] = await askNodes(own, { deadlineMs: ASK_DEADLINE_MS, signal });
   const after = answer?.status?.state === "Assigned" ? answer.status.appliedIndex : 0;
-  if (after < node.appliedIndex + LOST_REVISIONS) {
+  if (after < node.appliedIndex + RAISE_MIN) {
     terminal.note(
       `WARNING: ${podName} does not report a raised log index, so the ids of lost commands may be handed out again. Restart all clients.`,
     );

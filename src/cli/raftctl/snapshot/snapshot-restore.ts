@@ -77,7 +77,8 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
   const module = await checkedModule(context, saved);
   const snapshot = await withRevision(saved, choice, dataDir);
   const { revision, stateMachine } = snapshot;
-  const facts = { revision, stateMachine };
+  const facts = { revision, backupRevision: saved.revision, stateMachine };
+  const raised = revision === saved.revision ? null : `continues at ${positionText(snapshot)}`;
   if (dataDir === undefined) {
     const made = name ?? NAME_DEFAULT;
     if (stateMachine !== undefined && module === null) {
@@ -95,7 +96,7 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
         `${made} requires a login, because ${why}. To serve everybody, start it with -f and a manifest that sets spec.auth.mode to "Off"`,
       );
     }
-    const sentence = `${made} is restored at ${positionText(snapshot)}: start it with ${hintLine(context, `local up ${made}`)}`;
+    const sentence = `${made} is restored at ${positionText(saved)}${raised === null ? "" : `, and ${raised}`}: start it with ${hintLine(context, `local up ${made}`)}`;
     terminal.out(resultLine(context, sentence, { ...placeOf(context, made).key, ...facts }));
     return EXIT_CODE.ok;
   }
@@ -105,7 +106,7 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
     return EXIT_CODE.ok;
   }
   await restore(context, dataDir, snapshot);
-  const sentence = `${resolve(dataDir)} holds ${positionText(snapshot)}: a new cluster on this volume starts there${restoredFromClause(saved.clusterId)}`;
+  const sentence = `${resolve(dataDir)} holds ${positionText(saved)}: a new cluster on this volume ${raised ?? "starts there"}${restoredFromClause(saved.clusterId)}`;
   terminal.out(resultLine(context, sentence, { dataDir: resolve(dataDir), ...facts }));
   return EXIT_CODE.ok;
 }

@@ -145,7 +145,8 @@ async function archiveAndRestore(
   );
   await step("a new cluster has the state of an earlier second", async () => {
     const back = { namespace, name: "back" };
-    const restore = { source: destination, path: pathOf(folder), toTime: between, encryption };
+    const from = { source: destination, path: pathOf(folder), toTime: between, encryption };
+    const restore = { ...from, keepRevision: true };
     // The new cluster lists this destination before it starts.
     const backup = { schedule: "0 3 1 1 *", destination };
     await kubernetes.apply(raftCluster(back, { bootstrap: { restore }, backup, auxiliaryPods }));

@@ -217,7 +217,8 @@ async function restore(
 ): Promise<number> {
   const restored = { ...cluster, name };
   const path = folder.replace(`s3://${BUCKET}/`, "");
-  const bootstrap = { restore: { source: bucketAt(server.endpoint), path, ...target } };
+  const source = bucketAt(server.endpoint);
+  const bootstrap = { restore: { source, path, keepRevision: true, ...target } };
   await context.kubernetes.apply(raftCluster(restored, { bootstrap }));
   await waitReady(context, restored, WAIT_MAX_MS);
   return await load.revisionOf(context, restored);

@@ -181,7 +181,7 @@ async function createRestore(
 ): Promise<ClusterRef> {
   const { name, toTime, secretName } = wanted;
   const source = bucketOf(server, "other-s3");
-  const restore = { source, path: folder, toTime, encryption: { secretName } };
+  const restore = { source, path: folder, toTime, encryption: { secretName }, keepRevision: true };
   const restored = { ...cluster, name };
   await context.kubernetes.apply(raftCluster(restored, { replicas: 1, bootstrap: { restore } }));
   return restored;

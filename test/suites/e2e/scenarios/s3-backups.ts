@@ -102,7 +102,7 @@ async function saveAndRestore(context: ScenarioContext, server: S3Server): Promi
   });
   await step("a new cluster has all that was written before the backup", async () => {
     const back = { ...cluster, name: "back" };
-    const bootstrap = { restore: { backupName: backup.name } };
+    const bootstrap = { restore: { backupName: backup.name, keepRevision: true } };
     await kubernetes.apply(raftCluster(back, { replicas: 3, bootstrap }));
     await waitReady(context, back, 300_000);
     const [saved, restored] = [

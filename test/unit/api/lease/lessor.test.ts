@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Lessor, type LeaseTime } from "../../../../src/api/lease/lessor.ts";
 import { RaftError } from "../../../../src/core/errors.ts";
+import { LOSS_MARK } from "../../../../src/model/after-loss.ts";
 import type { LeaseId } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { createDeferred } from "../../../../src/utils/deferred.ts";
 import { put } from "../../../support/kv-driver.ts";
@@ -54,6 +55,27 @@ describe("the leader", () => {
 
     await cluster.wait(1);
     expect(cluster.keys).toBe("");
+  });
+
+  it("renews no lease from before a loss, whose keys live for one more time to live", async () => {
+    const { cluster, lessor } = start();
+    await cluster.grant(1, 200, "old");
+    await cluster.grant(LOSS_MARK.id, LOSS_MARK.ttl);
+    await cluster.grant(2, 200, "new");
+
+    for (let times = 0; times < 3; times += 1) {
+      await cluster.wait(66);
+      expect([await ask(lessor, 1, true), await ask(lessor, 2, true)]).toEqual([
+        "unknown",
+        200_000,
+      ]);
+    }
+    expect(cluster.keys).toBe("new old");
+    await cluster.wait(2);
+    expect(cluster.keys).toBe("new");
+
+    await cluster.wait(LOSS_MARK.ttl);
+    expect(cluster.driver.machine.leases().get(LOSS_MARK.id)).toBeNull();
   });
 
   it("ends thousands of leases by few entries", async () => {

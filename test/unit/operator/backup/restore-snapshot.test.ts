@@ -78,6 +78,7 @@ it("fills the first volume by a Job before there is any member", async () => {
     "s3://backups/demo/1.snapshot",
     "--data-dir=/data",
     "--to-revision=17",
+    "--raise-revision-above=0",
     "--s3-endpoint=https://s3.example.com",
   ]);
   end(world, "Complete");
@@ -175,14 +176,20 @@ it("restores a second from a folder", async () => {
   ]);
 });
 
-it("asks the Job to raise the revision", async () => {
+it.each([
+  [{ raiseRevisionAbove: 7, bumpRevision: 9 }, ["--raise-revision-above=7"]],
+  [{ bumpRevision: 9 }, ["--bump-revision=9"]],
+  [{ keepRevision: false }, ["--raise-revision-above=0"]],
+  [{ keepRevision: true }, []],
+])("passes %j on to the Job", async (restore, args) => {
   await using world = await startRestoring();
-  const restore = { raiseRevisionAbove: 0 };
   world.server.change("raftclusters", KEY.name, { spec: { bootstrap: { restore } } });
 
   await errorOf(ensure(world));
 
-  expect(jobOf(world).args).toContain("--raise-revision-above=0");
+  const job = jobOf(world);
+  expect(job.args.filter((one) => /^--(raise|bump)-/.test(one))).toEqual(args);
+  expect(JSON.stringify(job).includes("RAFTCTL_KEEP_REVISION")).toBe(args.length === 0);
 });
 
 it("passes the timeline on to the Job", async () => {

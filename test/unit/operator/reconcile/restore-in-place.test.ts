@@ -25,7 +25,7 @@ import { PLAIN_NODE } from "../../../support/plain-observation.ts";
 
 const REPORT = {
   backupRevision: 5,
-  revision: 9,
+  revision: 900,
   disabledUsers: [],
   missingTenants: [],
   warnings: [],
@@ -438,6 +438,17 @@ describe("a restore in place", () => {
     await scene.confirm();
 
     scene.expectUnchanged("Failed", "the authentication mode has changed from Off to Require");
+  });
+
+  it("fails if the old cluster has passed the restored revision meanwhile", async () => {
+    const scene = await Scene.start();
+    await scene.ask();
+    expect(scene.restore?.phase).toBe("Prepared");
+
+    scene.world.amendStatus = (status) => ({ ...status, revision: REPORT.revision });
+    await scene.confirm();
+
+    scene.expectUnchanged("Failed", "the restored one would go back to 900");
   });
 
   it("keeps clients out until the suspensions are in force, however long that takes", async () => {

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { isApplyingRecovery } from "../../../../src/core/members/cluster-recovery.ts";
+import { LOSS_MARK } from "../../../../src/model/after-loss.ts";
 import { type KeyspaceCommand, WHOLE_KEYSPACE } from "../../../../src/model/keyspaces.ts";
 import { initialClusterState } from "../../../../src/node.ts";
 import { planRecovery } from "../../../../src/process/identity/recovery-plan.ts";
@@ -18,6 +19,14 @@ function close(attempt: number, state: "fenced" | "target" = "fenced"): Keyspace
 function open(attempt: number, { step = 0, revision = 0 } = {}): KeyspaceCommand {
   const rest = { hidesHistory: false, plan: "opened" };
   return { type: "openSpace", space: "", attempt, step, revision, ...rest };
+}
+
+function grant(id: number): KvCommand {
+  return { type: "leaseGrant", id, ttl: 60 };
+}
+
+function isEnded({ machine }: KvDriver, id: number): boolean {
+  return machine.leases().precedesLoss(machine.leases().get(id)!);
 }
 
 /** Recovers from a survivor that has applied the first commands, and applies its whole log. */
@@ -57,6 +66,16 @@ it("raises the revision after the survivor's last write, and hides the history",
   expect(kv.machine.compaction().revision).toBe(revision);
   expect(kv.shown({ key: Buffer.from("late") })).toHaveLength(1);
   expect([storage.memberBook().formatVersion, isApplyingRecovery(storage)]).toEqual([15, true]);
+});
+
+it("ends the leases, also those that the survivor had not applied", async () => {
+  const { kv } = await recovered([grant(LOSS_MARK.id), grant(1)], [grant(2)]);
+  await kv.done(grant(3));
+  expect([1, 2, 3].map((id) => isEnded(kv, id))).toEqual([true, true, false]);
+});
+
+it("keeps the leases of a fenced cluster", async () => {
+  expect(isEnded((await recovered([grant(1)], [close(0)])).kv, 1)).toBe(false);
 });
 
 it("raises the revision above that of another survivor", async () => {

@@ -203,11 +203,11 @@ it("restores the timeline that --timeline names", async () => {
 
 describe("--raise-revision-above", () => {
   const revisionIn = ([, text]: readonly [number, string]): number =>
-    Number(/holds revision (\d+):/.exec(text)?.[1]);
+    Number(/continues at revision (\d+)/.exec(text)?.[1]);
 
   it("continues a billion above the given revision", async () => {
     await save(1, 3);
-    expect(await restore("--raise-revision-above=260000000000000")).toEqual(restored(26e13 + 1e9));
+    expect(revisionIn(await restore("--raise-revision-above=260000000000000"))).toBe(26e13 + 1e9);
     expect(await restore("--raise-revision-above=0", "--bump-revision=1")).toEqual(
       failed(64, "give only one"),
     );
@@ -219,16 +219,16 @@ describe("--raise-revision-above", () => {
     const args = ["snapshot", "restore", file, `--data-dir=${join(root, "job")}`];
     const environment = { RAFTCTL_RAISE_REVISION_ABOVE: String(26e13) };
     const { stdout } = await raftctl.start([...args, "--bump-revision=1"], environment).finished;
-    expect(stdout).toContain(`holds revision ${26e13 + 1e9}:`);
+    expect(stdout).toContain(`continues at revision ${26e13 + 1e9},`);
   });
 
   it("gives each restore its own revisions, but lets a Job repeat one on its volume", async () => {
     await save(1, 3);
     const same = ["snapshot", "restore", folder, `--data-dir=${join(root, "same")}`];
-    const first = revisionIn(await runRaftctl(...same, "--raise-revision-above=0"));
+    const first = revisionIn(await runRaftctl(...same));
 
-    expect(revisionIn(await restore("--raise-revision-above=0"))).toBeGreaterThan(first);
-    expect(await runRaftctl(...same, "--raise-revision-above=0")).toEqual(restored(first));
+    expect(revisionIn(await restore())).toBeGreaterThan(first);
+    expect(revisionIn(await runRaftctl(...same, "--raise-revision-above=0"))).toBe(first);
     expect(await runRaftctl(...same, `--raise-revision-above=${first}`)).toEqual(
       failed(78, "is not empty"),
     );
