@@ -182,7 +182,7 @@ export interface KeyspaceFacts extends ClientAccess {
   readonly space: string;
   /** The cluster's id, as in the headers of etcd's responses. */
   readonly clusterId: number;
-  /** The ids of the clusters that this one has replaced, by a recovery or a restore in place. */
+  /** The ids of the clusters from which this one was restored or recovered, oldest first. */
   readonly earlierClusterIds?: readonly number[];
   /** Tells a tenant from others that have had its name. The whole cluster has none. */
   readonly identity?: string | undefined;
