@@ -19,6 +19,7 @@ import { gateKey } from "../state-machine/kv/auth/auth-rows.ts";
 import { isProgressKey } from "../state-machine/kv/rows/keyspace-rows.ts";
 import { fillCustomVolume } from "./custom-volume.ts";
 import { rowsStage } from "./row-stages.ts";
+import { withAncestors } from "./with-ancestors.ts";
 
 /** This file in the data folder identifies the snapshot from which the volume was restored. */
 const ORIGIN_FILE = "restored-snapshot";
@@ -72,7 +73,7 @@ async function fillVolume(
     const stage = abortable(staged, signal);
     let lost: readonly string[] = [];
     if (custom === undefined) {
-      lost = await snapshot.stageTo(rowsStage(stage, withoutMirrors));
+      lost = await withAncestors(snapshot).stageTo(rowsStage(stage, withoutMirrors));
     } else {
       await fillCustomVolume({ path, custom, signal }, { stage, index: snapshot.revision });
     }
