@@ -190,6 +190,10 @@ export const EVENTS: {
         "The user's Secret was deleted, and the operator has written it again. An earlier certificate or chosen password is still valid.",
         "If you meant to revoke it, change `spec.authentication.generation`.",
       ],
+      FenceRestored: [
+        "The tenant had moved to another cluster, and a restore has lost its fence. The operator has closed the tenant again.",
+        "If the tenant is to use this copy again, run `kubectl raft reopen --tenant`.",
+      ],
       PasswordLost: [
         "The Secret with a generated password was deleted or emptied. The operator revokes that password, and writes a new one.",
         "Restart the clients that read the password only when they start.",

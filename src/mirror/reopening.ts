@@ -7,6 +7,7 @@ import {
   withReason,
 } from "../model/closure.ts";
 import type { KeyspaceFacts } from "../model/keyspaces.ts";
+import { planWithoutMirror } from "../model/users-copy.ts";
 import { entriesOf, groupsOf } from "./entries.ts";
 import { KeyspaceWriter, type KeyspaceWriterDependencies } from "./keyspace-writer.ts";
 import { noteOf } from "./plans.ts";
@@ -31,7 +32,8 @@ export async function endReason(
   // A fenced keyspace counts as copying only if this function was interrupted.
   const left = reason === "fenced" ? withReason(ended, "copying", false) : ended;
   // The mirror that once moved the keys here goes on guarding, unless its own copy is given up.
-  const closure = reason === "copying" ? { ...left, plan: "" } : left;
+  const closure =
+    reason === "copying" ? { ...left, plan: planWithoutMirror(facts.space, facts.gate) } : left;
   const writer = new KeyspaceWriter(facts, dependencies);
   const highestKnown = Math.max(noteOf(facts)?.position ?? 0, facts.revision);
   const isCopy = reason === "copying" || reason === "incomplete";
@@ -66,7 +68,8 @@ export async function discardKeys(
   }
   const before = closureOf(facts.gate);
   const reasons = before.reasons.filter((reason) => reason === "suspended");
-  const left: Closure = { ...before, reasons, fence: null, plan: "" };
+  const plan = planWithoutMirror(facts.space, facts.gate);
+  const left: Closure = { ...before, reasons, fence: null, plan };
   // A cluster that was never written keeps its revision, so that a later copy can be exact.
   return { revision: await writer.change(left, { hidesHistory: facts.revision > 1 }), reasons };
 }

@@ -1,7 +1,12 @@
 import { SPACES } from "../../gen/methods.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
-import { type KeyspaceCommand, type KeyspaceFacts, WHOLE_KEYSPACE } from "../../model/keyspaces.ts";
+import {
+  type KeyspaceCommand,
+  type KeyspaceFacts,
+  type OpenKeyspace,
+  WHOLE_KEYSPACE,
+} from "../../model/keyspaces.ts";
 import { storedGate } from "../../state-machine/kv/auth/auth-rows.ts";
 import { userOfTenant } from "../../state-machine/kv/auth/managed-users.ts";
 import { identityOf } from "../../state-machine/kv/auth/tenants.ts";
@@ -15,6 +20,7 @@ import { proposeCommand } from "../propose-command.ts";
 import { etcdClusterId, ResponseHeaders } from "../response-header.ts";
 import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
 import { toClose, toCopy, toDescription, toOpen } from "../keyspaces/keyspace-messages.ts";
+import { entriesToOpen } from "../keyspaces/standby-suspensions.ts";
 import { toEtcdStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
@@ -63,11 +69,34 @@ function createKeyspacesService(environment: ServiceEnvironment): RpcService {
         propose(toClose(request), context, request.identity),
       ),
       unaryMethod(SPACES.Copy, (request, context) => propose(toCopy(request), context)),
-      unaryMethod(SPACES.Open, (request, context) =>
-        propose(toOpen(request), context, request.identity),
-      ),
+      unaryMethod(SPACES.Open, async (request, context) => {
+        const { suspensions, open } = await planOpening(toOpen(request), context, environment);
+        for (const entry of suspensions) {
+          await propose(entry, context);
+        }
+        return await propose(open, context, request.identity);
+      }),
     ],
   };
+}
+
+async function planOpening(
+  open: OpenKeyspace,
+  context: RpcContext,
+  environment: ServiceEnvironment,
+): Promise<ReturnType<typeof entriesToOpen>> {
+  if (open.space !== WHOLE_KEYSPACE) {
+    return { suspensions: [], open };
+  }
+  const { node, machine } = runningKv(environment);
+  await node.read({ deadlineMs: context.deadlineMs });
+  checkRoot(context, machine);
+  const { suspendedTenants: suspended = [] } = environment.control.status();
+  // If the users in memory are ahead of the stored progress, the entries are refused as outdated.
+  return machine.readRows(({ past, revision }) => {
+    const progress = storedProgress(past().view, WHOLE_KEYSPACE);
+    return entriesToOpen(open, { auth: machine.auth.state, progress, revision, suspended });
+  });
 }
 
 async function describe(

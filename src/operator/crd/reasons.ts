@@ -313,6 +313,7 @@ export interface EventReasons {
     | "SecretWritten"
     | "SecretRestored"
     | "PasswordLost"
+    | "FenceRestored"
     | "InvisibleCharacters"
     | "UserDeleted";
   local: "Started" | "Adopted" | "Exited" | "PortTaken" | "PortFree" | "VolumeSetAside";

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import type { RaftUserSpec, RaftUserStatus } from "../../gen/raftuser.d.ts";
 import { isRecord, textAt, valueAt } from "../../utils/json.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
+import { tenantPrefix } from "../crd/tenant-rules.ts";
 import { type KubeObject, toResource } from "../kube-runtime/kube-object.ts";
 
 export type { RaftUserSpec, RaftUserStatus };
@@ -77,7 +78,7 @@ export function keyPrefixOf({
   readonly metadata: ClusterKey;
   readonly spec: RaftUserSpec;
 }): string | null {
-  return spec.access === "Tenant" ? `${namespacePrefixOf(metadata)}${metadata.name}/` : null;
+  return spec.access === "Tenant" ? tenantPrefix(metadata) : null;
 }
 
 /** Returns the RaftUser that has or had this key prefix, or null if none can have it. */

@@ -254,8 +254,12 @@ export class UserReconciler implements Reconciler {
         const { fence } = step;
         return await host.writeStatus(user, { ...status, ...(fence && { fence }) }, signal);
       }
-      case "raiseFence":
-        return await users.fenceTenant(step.target, step, { deadlineMs: CALL_DEADLINE_MS, signal });
+      case "raiseFence": {
+        await users.fenceTenant(step.target, step, { deadlineMs: CALL_DEADLINE_MS, signal });
+        const message =
+          "the tenant had moved away before its cluster was restored, so it is fenced again";
+        return host.recordEvent(user, normalEvent("FenceRestored", message));
+      }
       case "revokeLost": {
         const { secretName, ...status } = user.status ?? {};
         await host.writeStatus(user, { ...status, credentials: step.credentials }, signal);

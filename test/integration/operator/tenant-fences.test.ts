@@ -56,6 +56,7 @@ describe("a tenant that has moved away", () => {
       expect(results).not.toContain("OK");
       expect(results.at(-1)).toBe(CLOSED);
       expect(closureOf({ state: "fenced", plan: (await gate()).plan }).fence).toEqual(FENCE);
+      expect(world.events.map(({ reason }) => reason)).toContain("FenceRestored");
     },
   );
 
