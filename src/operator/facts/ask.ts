@@ -1,4 +1,5 @@
 import { MEMBERS_MAX } from "../crd/api-types.ts";
+import type { Admission } from "../crd/admission.ts";
 import { podsToAsk } from "./look.ts";
 import type { Look } from "./look.ts";
 import { type Credentials, credentialsOf } from "../../tls/certificate-folder.ts";
@@ -57,6 +58,8 @@ export interface ClusterObservation
   readonly abandonedClusterIds?: readonly string[];
   /** What was kept of the status of the last cluster with this name, if anything. */
   readonly retained?: RetainedStatus;
+  /** The record of the latest admission of clients. It is only read while a pod runs. */
+  readonly admission?: Admission;
   /** Whether `spec.deletionProtection` is enforced. It is null or absent if that is not set. */
   readonly protection?: ProtectionCheck | null;
   /** The certificates that the nodes load, or null if they have none that can be used. */
