@@ -170,7 +170,7 @@ class Backups {
         source,
         revision,
         folder,
-        ...(version === "old" && { options: [] }),
+        ...(version === "released" && { options: [] }),
         programs: { raftctl: this.#raftctl(version), node: programs[version] },
       },
       readMoment,
