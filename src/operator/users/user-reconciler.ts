@@ -3,11 +3,13 @@ import { isDeepStrictEqual } from "node:util";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { assertNever } from "../../utils/assert.ts";
 import type { Logger } from "../../utils/logger.ts";
+import { type Admission, admissionVersion } from "../crd/admission.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
 import { activeRestore } from "../crd/restore.ts";
 import { type AdminApi, AdminError } from "../admin/admin-client.ts";
+import type { UserStanding } from "../facts/admission-host.ts";
 import type { UserOutcome } from "../facts/restore-host.ts";
 import type { ManagedUser } from "../admin/user-admin.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
@@ -82,10 +84,15 @@ export class UserReconciler implements Reconciler {
    * sent once more.
    */
   readonly #put = new Map<string, { readonly digest: string; readonly atMs: number }>();
-  /** For each RaftUser, the id of the cluster in which it was last put in force or refused. */
+  /** For each RaftUser, the cluster and admission in which it was last put in force or refused. */
   readonly #handled = new Map<
     string,
-    { readonly id: string | undefined; readonly isRefused: boolean }
+    {
+      readonly id: string | undefined;
+      readonly admission: string;
+      readonly isRefused: boolean;
+      readonly hasCredentials: boolean;
+    }
   >();
 
   /**
@@ -98,11 +105,19 @@ export class UserReconciler implements Reconciler {
     this.#dependencies = dependencies;
   }
 
-  /** Whether a restored cluster has no more reason to keep its clients waiting for this user. */
+  /** Returns what the report of a restore in place says about this user. */
   outcomeOf(user: ClusterKey, { status }: RaftCluster): UserOutcome {
     const last = this.#handled.get(keyText(user));
     const isHandled = last?.id === status?.clusterID;
     return { isHandled, isRefused: isHandled && last?.isRefused === true };
+  }
+
+  /** Says whether an admission of clients has to wait for this user, or to lock it. */
+  standingOf(user: ClusterKey, admission: Admission): Omit<UserStanding, "name"> {
+    const last = this.#handled.get(keyText(user));
+    const isHandled = last?.admission === admissionVersion(admission);
+    // With a record of its credentials, even a broken RaftUser has had its revocation carried out.
+    return { isHandled, isVouchedFor: isHandled && last.hasCredentials && !last.isRefused };
   }
 
   async reconcile(
@@ -194,7 +209,9 @@ export class UserReconciler implements Reconciler {
     if (facts.cluster.kind === "found" && !isPassing(reason) && reason !== "ClusterPaused") {
       const id = facts.cluster.observation.cluster.status?.clusterID;
       const isRefused = reason === "Refused" || reason === "NameTaken";
-      this.#handled.set(keyText(user.metadata), { id, isRefused });
+      const admission = admissionVersion(facts.cluster.observation.admission);
+      const hasCredentials = user.status?.credentials !== undefined;
+      this.#handled.set(keyText(user.metadata), { id, admission, isRefused, hasCredentials });
     }
     return last;
   }
@@ -429,7 +446,7 @@ function digestOf({ cluster, leader }: UserFacts, user: ManagedUser): string {
   const stored = leader.kind === "answered" ? leader.stored : null;
   const id = seen && [usersEpoch(seen.cluster, stored), leaderOf(assignedPods(seen))?.node.version];
   return createHash("sha256")
-    .update(JSON.stringify([id, user]))
+    .update(JSON.stringify([id, admissionVersion(seen?.admission), user]))
     .digest("hex");
 }
 
