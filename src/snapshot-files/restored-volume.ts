@@ -58,6 +58,14 @@ export async function restoreVolume(
   }
 }
 
+/** Writes the rows with which a restored key-value store begins. Returns what it will lack. */
+export async function stageRestored(
+  snapshot: Snapshot,
+  stage: Pick<StagedState, "write">,
+): Promise<readonly string[]> {
+  return await withAncestors(snapshot).stageTo(rowsStage(stage, withoutMirrors));
+}
+
 async function fillVolume(
   path: string,
   { snapshot, signal }: { readonly snapshot: Snapshot; readonly signal: AbortSignal },
@@ -73,7 +81,7 @@ async function fillVolume(
     const stage = abortable(staged, signal);
     let lost: readonly string[] = [];
     if (custom === undefined) {
-      lost = await withAncestors(snapshot).stageTo(rowsStage(stage, withoutMirrors));
+      lost = await stageRestored(snapshot, stage);
     } else {
       await fillCustomVolume({ path, custom, signal }, { stage, index: snapshot.revision });
     }
