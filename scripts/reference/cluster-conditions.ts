@@ -199,6 +199,10 @@ export const CLUSTER_CONDITIONS: {
         MovingMember: "wait",
         ClaimDeleted,
         MembersTooOld,
+        AdmittingClients: [
+          "The cluster starts from a backup, from storage snapshots or from the volumes of a deleted `RaftCluster`, and [its clients wait until the present access is in force](../operating/restore.md#users-that-a-restore-brings-back).",
+          "Wait a few seconds. A `RaftUser` that cannot be reconciled is locked after five minutes. If it lasts longer, remove the cause that the message names.",
+        ],
         AppSecretMissing: [
           "The new cluster's [user for applications](../operating/security.md#who-may-connect) has no Secret yet.",
           "Wait a few seconds. If the cluster is `Stalled`, look up the reason there.",
@@ -576,7 +580,7 @@ export const CLUSTER_CONDITIONS: {
       True: { AllUsersDeclared: ["All such users have since been declared or removed."] },
       False: {
         UsersWithoutRaftUser: [
-          "The users in the message can log in, but have no `RaftUser`. This usually happens [after a restore](../operating/restore.md#users-that-a-restore-brings-back).",
+          "The users in the message have no `RaftUser`. They are locked [after a restore](../operating/restore.md#users-that-a-restore-brings-back) or if the `RaftCluster` was created again, but can log in at a promoted standby. The message says which.",
           "Create a `RaftUser` for each of them, or remove them with the command in the message.",
         ],
       },

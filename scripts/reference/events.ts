@@ -165,6 +165,17 @@ export const EVENTS: {
         "A restore in place was refused or has failed. The message says why, and whether anything was changed.",
         "Remove the cause, and run `kubectl raft restore` again.",
       ],
+      RevisionRaised: [
+        "A majority of the volumes came from [storage snapshots](../operating/something-is-lost.md#restore-volumes-from-storage-snapshots), so the operator has raised the revision and ended the leases.",
+      ],
+      RevisionNotRaised: [
+        "A majority of the volumes came from storage snapshots, but the members run release 0.7.0 or a custom state machine. Revisions or log indexes may be used twice.",
+        "Restart the clients that watch or cache keys, or that hold leases or sessions.",
+      ],
+      UsersLocked: [
+        "The cluster has started from earlier data, and [the users in the message are locked](../operating/restore.md#users-that-a-restore-brings-back), because no `RaftUser` has put them in force.",
+        "Apply or repair their `RaftUser`s, or remove the users with `kubectl raft user remove`.",
+      ],
       AbandonmentCleared: [
         "A recovery lists the cluster that it replaces in the Secret `NAME-admin-token`, so that the old members stop serving. That list named the running cluster although no recovery was in progress, and the operator has removed the entry.",
         "Keep all volumes. The members serve again once Kubernetes has updated their copy of the Secret, usually within two minutes.",

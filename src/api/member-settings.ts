@@ -69,6 +69,18 @@ export function decodeSettings(request: raft.v1.StatusRequest) {
     metricsKey: request.userLabels ? checkMetricsKey(request.userLabels.metricsKey ?? "") : null,
     replacedClusterId: replacedClusterId || null,
     admittedClusterId: request.admittedClusterId || null,
+    admission: request.admission ? checkAdmission(new raft.v1.Admission(request.admission)) : null,
+  };
+}
+
+export type AdmissionSetting = Pick<raft.v1.Admission, "id" | "isComplete" | "closesPort">;
+
+function checkAdmission({ id, isComplete, closesPort }: AdmissionSetting): AdmissionSetting {
+  // A cluster that has never needed an admission has no id.
+  return {
+    id: id === "" && isComplete ? id : checkClusterId(id, "admission.id"),
+    isComplete,
+    closesPort,
   };
 }
 

@@ -192,6 +192,7 @@ export const ADMIN: {
   readonly RemoveNode: Method<"unary", typeof raft.v1.RemoveNodeRequest, typeof raft.v1.MembershipResponse>;
   readonly TransferLeadership: Method<"unary", typeof raft.v1.TransferLeadershipRequest, typeof raft.v1.TransferLeadershipResponse>;
   readonly SetAuthMode: Method<"unary", typeof raft.v1.SetAuthModeRequest, typeof raft.v1.SetAuthModeResponse>;
+  readonly ContinueAfterLoss: Method<"unary", typeof raft.v1.ContinueAfterLossRequest, typeof raft.v1.ContinueAfterLossResponse>;
   readonly Snapshot: Method<"unary", typeof raft.v1.SnapshotRequest, typeof raft.v1.SnapshotResponse>;
   readonly HashState: Method<"unary", typeof raft.v1.HashStateRequest, typeof raft.v1.HashStateResponse>;
 } = {
@@ -209,6 +210,7 @@ export const ADMIN: {
   RemoveNode: { name: "RemoveNode", path: "/raft.v1.Admin/RemoveNode", shape: "unary", request: raft.v1.RemoveNodeRequest, response: raft.v1.MembershipResponse },
   TransferLeadership: { name: "TransferLeadership", path: "/raft.v1.Admin/TransferLeadership", shape: "unary", request: raft.v1.TransferLeadershipRequest, response: raft.v1.TransferLeadershipResponse },
   SetAuthMode: { name: "SetAuthMode", path: "/raft.v1.Admin/SetAuthMode", shape: "unary", request: raft.v1.SetAuthModeRequest, response: raft.v1.SetAuthModeResponse },
+  ContinueAfterLoss: { name: "ContinueAfterLoss", path: "/raft.v1.Admin/ContinueAfterLoss", shape: "unary", request: raft.v1.ContinueAfterLossRequest, response: raft.v1.ContinueAfterLossResponse },
   Snapshot: { name: "Snapshot", path: "/raft.v1.Admin/Snapshot", shape: "unary", request: raft.v1.SnapshotRequest, response: raft.v1.SnapshotResponse },
   HashState: { name: "HashState", path: "/raft.v1.Admin/HashState", shape: "unary", request: raft.v1.HashStateRequest, response: raft.v1.HashStateResponse },
 };

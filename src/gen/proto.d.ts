@@ -9105,6 +9105,9 @@ export namespace raft {
             /** StatusRequest userLabels. */
             userLabels?: (raft.v1.UserLabels.$Properties|null);
 
+            /** StatusRequest admission. */
+            admission?: (raft.v1.Admission.$Properties|null);
+
             /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @param message StatusRequest message or plain object to encode
@@ -9174,12 +9177,84 @@ export namespace raft {
                 /** StatusRequest userLabels */
                 userLabels?: (raft.v1.UserLabels.$Properties|null);
 
+                /** StatusRequest admission */
+                admission?: (raft.v1.Admission.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a StatusRequest. */
             type $Shape = raft.v1.StatusRequest.$Properties;
+        }
+
+        /**
+         * Properties of an Admission.
+         * @deprecated Use raft.v1.Admission.$Properties instead.
+         */
+        interface IAdmission extends raft.v1.Admission.$Properties {
+        }
+
+        /** Represents an Admission. */
+        class Admission {
+
+            /**
+             * Constructs a new Admission.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.Admission.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Admission id. */
+            id: string;
+
+            /** Admission isComplete. */
+            isComplete: boolean;
+
+            /** Admission closesPort. */
+            closesPort: boolean;
+
+            /**
+             * Encodes the specified Admission message. Does not implicitly {@link raft.v1.Admission.verify|verify} messages.
+             * @param message Admission message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.Admission.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Admission message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.Admission & raft.v1.Admission.$Shape} Admission
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.Admission & raft.v1.Admission.$Shape;
+        }
+
+        namespace Admission {
+
+            /** Properties of an Admission. */
+            interface $Properties {
+
+                /** Admission id */
+                id?: (string|null);
+
+                /** Admission isComplete */
+                isComplete?: (boolean|null);
+
+                /** Admission closesPort */
+                closesPort?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an Admission. */
+            type $Shape = raft.v1.Admission.$Properties;
         }
 
         /**
@@ -12604,6 +12679,126 @@ export namespace raft {
 
             /** Shape of a SetAuthModeResponse. */
             type $Shape = raft.v1.SetAuthModeResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ContinueAfterLossRequest.
+         * @deprecated Use raft.v1.ContinueAfterLossRequest.$Properties instead.
+         */
+        interface IContinueAfterLossRequest extends raft.v1.ContinueAfterLossRequest.$Properties {
+        }
+
+        /** Represents a ContinueAfterLossRequest. */
+        class ContinueAfterLossRequest {
+
+            /**
+             * Constructs a new ContinueAfterLossRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ContinueAfterLossRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ContinueAfterLossRequest highestKnown. */
+            highestKnown: number;
+
+            /** ContinueAfterLossRequest noticedAtSeconds. */
+            noticedAtSeconds: number;
+
+            /**
+             * Encodes the specified ContinueAfterLossRequest message. Does not implicitly {@link raft.v1.ContinueAfterLossRequest.verify|verify} messages.
+             * @param message ContinueAfterLossRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ContinueAfterLossRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ContinueAfterLossRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ContinueAfterLossRequest & raft.v1.ContinueAfterLossRequest.$Shape} ContinueAfterLossRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ContinueAfterLossRequest & raft.v1.ContinueAfterLossRequest.$Shape;
+        }
+
+        namespace ContinueAfterLossRequest {
+
+            /** Properties of a ContinueAfterLossRequest. */
+            interface $Properties {
+
+                /** ContinueAfterLossRequest highestKnown */
+                highestKnown?: (number|null);
+
+                /** ContinueAfterLossRequest noticedAtSeconds */
+                noticedAtSeconds?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ContinueAfterLossRequest. */
+            type $Shape = raft.v1.ContinueAfterLossRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ContinueAfterLossResponse.
+         * @deprecated Use raft.v1.ContinueAfterLossResponse.$Properties instead.
+         */
+        interface IContinueAfterLossResponse extends raft.v1.ContinueAfterLossResponse.$Properties {
+        }
+
+        /** Represents a ContinueAfterLossResponse. */
+        class ContinueAfterLossResponse {
+
+            /**
+             * Constructs a new ContinueAfterLossResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ContinueAfterLossResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ContinueAfterLossResponse revision. */
+            revision: number;
+
+            /**
+             * Encodes the specified ContinueAfterLossResponse message. Does not implicitly {@link raft.v1.ContinueAfterLossResponse.verify|verify} messages.
+             * @param message ContinueAfterLossResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ContinueAfterLossResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ContinueAfterLossResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ContinueAfterLossResponse & raft.v1.ContinueAfterLossResponse.$Shape} ContinueAfterLossResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ContinueAfterLossResponse & raft.v1.ContinueAfterLossResponse.$Shape;
+        }
+
+        namespace ContinueAfterLossResponse {
+
+            /** Properties of a ContinueAfterLossResponse. */
+            interface $Properties {
+
+                /** ContinueAfterLossResponse revision */
+                revision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ContinueAfterLossResponse. */
+            type $Shape = raft.v1.ContinueAfterLossResponse.$Properties;
         }
 
         /**

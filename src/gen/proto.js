@@ -22102,6 +22102,7 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.FormatLimit.$Properties|null} [formatLimit] StatusRequest formatLimit
              * @property {raft.v1.RevokedNames.$Properties|null} [revokedNames] StatusRequest revokedNames
              * @property {raft.v1.UserLabels.$Properties|null} [userLabels] StatusRequest userLabels
+             * @property {raft.v1.Admission.$Properties|null} [admission] StatusRequest admission
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -22255,6 +22256,14 @@ export const raft = $root.raft = (() => {
             StatusRequest.prototype.userLabels = null;
 
             /**
+             * StatusRequest admission.
+             * @member {raft.v1.Admission.$Properties|null|undefined} admission
+             * @memberof raft.v1.StatusRequest
+             * @instance
+             */
+            StatusRequest.prototype.admission = null;
+
+            /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusRequest
@@ -22299,6 +22308,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.RevokedNames.encode(message.revokedNames, writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
                 if (message.userLabels != null && $Object.hasOwnProperty.call(message, "userLabels"))
                     $root.raft.v1.UserLabels.encode(message.userLabels, writer.uint32(/* id 14, wireType 2 =*/114).fork(), _depth + 1).ldelim();
+                if (message.admission != null && $Object.hasOwnProperty.call(message, "admission"))
+                    $root.raft.v1.Admission.encode(message.admission, writer.uint32(/* id 15, wireType 2 =*/122).fork(), _depth + 1).ldelim();
                 if (message.suspendedTenants != null && $Object.hasOwnProperty.call(message, "suspendedTenants"))
                     $root.raft.v1.SuspendedTenants.encode(message.suspendedTenants, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -22452,6 +22463,12 @@ export const raft = $root.raft = (() => {
                             message.userLabels = $root.raft.v1.UserLabels.decode(reader, reader.size(), $undefined, _depth + 1, message.userLabels);
                             continue;
                         }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            message.admission = $root.raft.v1.Admission.decode(reader, reader.size(), $undefined, _depth + 1, message.admission);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -22470,6 +22487,182 @@ export const raft = $root.raft = (() => {
             };
 
             return StatusRequest;
+        })();
+
+        v1.Admission = (function() {
+
+            /**
+             * Properties of an Admission.
+             * @typedef {Object} raft.v1.Admission.$Properties
+             * @property {string|null} [id] Admission id
+             * @property {boolean|null} [isComplete] Admission isComplete
+             * @property {boolean|null} [closesPort] Admission closesPort
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an Admission.
+             * @memberof raft.v1
+             * @interface IAdmission
+             * @augments raft.v1.Admission.$Properties
+             * @deprecated Use raft.v1.Admission.$Properties instead.
+             */
+
+            /**
+             * Shape of an Admission.
+             * @typedef {raft.v1.Admission.$Properties} raft.v1.Admission.$Shape
+             */
+
+            /**
+             * Constructs a new Admission.
+             * @memberof raft.v1
+             * @classdesc Represents an Admission.
+             * @constructor
+             * @param {raft.v1.Admission.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Admission = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Admission id.
+             * @member {string} id
+             * @memberof raft.v1.Admission
+             * @instance
+             */
+            Admission.prototype.id = "";
+
+            /**
+             * Admission isComplete.
+             * @member {boolean} isComplete
+             * @memberof raft.v1.Admission
+             * @instance
+             */
+            Admission.prototype.isComplete = false;
+
+            /**
+             * Admission closesPort.
+             * @member {boolean} closesPort
+             * @memberof raft.v1.Admission
+             * @instance
+             */
+            Admission.prototype.closesPort = false;
+
+            /**
+             * Encodes the specified Admission message. Does not implicitly {@link raft.v1.Admission.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.Admission
+             * @static
+             * @param {raft.v1.Admission.$Properties} message Admission message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Admission.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.isComplete != null && $Object.hasOwnProperty.call(message, "isComplete") && message.isComplete !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isComplete);
+                if (message.closesPort != null && $Object.hasOwnProperty.call(message, "closesPort") && message.closesPort !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.closesPort);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an Admission message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.Admission
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.Admission & raft.v1.Admission.$Shape} Admission
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Admission.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.Admission();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isComplete = value;
+                            else
+                                delete message.isComplete;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.closesPort = value;
+                            else
+                                delete message.closesPort;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Admission;
         })();
 
         v1.UserLabels = (function() {
@@ -31063,6 +31256,298 @@ export const raft = $root.raft = (() => {
             };
 
             return SetAuthModeResponse;
+        })();
+
+        v1.ContinueAfterLossRequest = (function() {
+
+            /**
+             * Properties of a ContinueAfterLossRequest.
+             * @typedef {Object} raft.v1.ContinueAfterLossRequest.$Properties
+             * @property {number|null} [highestKnown] ContinueAfterLossRequest highestKnown
+             * @property {number|null} [noticedAtSeconds] ContinueAfterLossRequest noticedAtSeconds
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ContinueAfterLossRequest.
+             * @memberof raft.v1
+             * @interface IContinueAfterLossRequest
+             * @augments raft.v1.ContinueAfterLossRequest.$Properties
+             * @deprecated Use raft.v1.ContinueAfterLossRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ContinueAfterLossRequest.
+             * @typedef {raft.v1.ContinueAfterLossRequest.$Properties} raft.v1.ContinueAfterLossRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ContinueAfterLossRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a ContinueAfterLossRequest.
+             * @constructor
+             * @param {raft.v1.ContinueAfterLossRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ContinueAfterLossRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ContinueAfterLossRequest highestKnown.
+             * @member {number} highestKnown
+             * @memberof raft.v1.ContinueAfterLossRequest
+             * @instance
+             */
+            ContinueAfterLossRequest.prototype.highestKnown = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * ContinueAfterLossRequest noticedAtSeconds.
+             * @member {number} noticedAtSeconds
+             * @memberof raft.v1.ContinueAfterLossRequest
+             * @instance
+             */
+            ContinueAfterLossRequest.prototype.noticedAtSeconds = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified ContinueAfterLossRequest message. Does not implicitly {@link raft.v1.ContinueAfterLossRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ContinueAfterLossRequest
+             * @static
+             * @param {raft.v1.ContinueAfterLossRequest.$Properties} message ContinueAfterLossRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ContinueAfterLossRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.highestKnown != null && $Object.hasOwnProperty.call(message, "highestKnown") && (typeof message.highestKnown === "object" ? message.highestKnown.low || message.highestKnown.high : message.highestKnown !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.highestKnown);
+                if (message.noticedAtSeconds != null && $Object.hasOwnProperty.call(message, "noticedAtSeconds") && (typeof message.noticedAtSeconds === "object" ? message.noticedAtSeconds.low || message.noticedAtSeconds.high : message.noticedAtSeconds !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.noticedAtSeconds);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ContinueAfterLossRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ContinueAfterLossRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ContinueAfterLossRequest & raft.v1.ContinueAfterLossRequest.$Shape} ContinueAfterLossRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ContinueAfterLossRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ContinueAfterLossRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.highestKnown = value;
+                            else
+                                delete message.highestKnown;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.noticedAtSeconds = value;
+                            else
+                                delete message.noticedAtSeconds;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ContinueAfterLossRequest;
+        })();
+
+        v1.ContinueAfterLossResponse = (function() {
+
+            /**
+             * Properties of a ContinueAfterLossResponse.
+             * @typedef {Object} raft.v1.ContinueAfterLossResponse.$Properties
+             * @property {number|null} [revision] ContinueAfterLossResponse revision
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ContinueAfterLossResponse.
+             * @memberof raft.v1
+             * @interface IContinueAfterLossResponse
+             * @augments raft.v1.ContinueAfterLossResponse.$Properties
+             * @deprecated Use raft.v1.ContinueAfterLossResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ContinueAfterLossResponse.
+             * @typedef {raft.v1.ContinueAfterLossResponse.$Properties} raft.v1.ContinueAfterLossResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ContinueAfterLossResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a ContinueAfterLossResponse.
+             * @constructor
+             * @param {raft.v1.ContinueAfterLossResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ContinueAfterLossResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ContinueAfterLossResponse revision.
+             * @member {number} revision
+             * @memberof raft.v1.ContinueAfterLossResponse
+             * @instance
+             */
+            ContinueAfterLossResponse.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified ContinueAfterLossResponse message. Does not implicitly {@link raft.v1.ContinueAfterLossResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ContinueAfterLossResponse
+             * @static
+             * @param {raft.v1.ContinueAfterLossResponse.$Properties} message ContinueAfterLossResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ContinueAfterLossResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ContinueAfterLossResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ContinueAfterLossResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ContinueAfterLossResponse & raft.v1.ContinueAfterLossResponse.$Shape} ContinueAfterLossResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ContinueAfterLossResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ContinueAfterLossResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ContinueAfterLossResponse;
         })();
 
         v1.HashStateRequest = (function() {

@@ -22,6 +22,9 @@ import { runRulesLoop, runUserLoop } from "./local-host/user-loop.ts";
 import { UserAdminClient } from "./admin/user-admin.ts";
 import { RulesReconciler } from "./users/rules-reconciler.ts";
 import { SharedClusters } from "./users/shared-clusters.ts";
+import { AdmissionClient } from "./users/admission-calls.ts";
+import { userNameOf } from "./users/raft-user.ts";
+import type { AdmissionHost } from "./facts/admission-host.ts";
 import { UserReconciler } from "./users/user-reconciler.ts";
 
 export interface LocalOperatorOptions extends LocalHostOptions {
@@ -64,6 +67,7 @@ export class LocalOperator {
   /** Ends the sleep between two reconciles early. */
   #wake: () => void = () => undefined;
   #isRung = false;
+  #areUsersAwaited = false;
 
   constructor(options: LocalOperatorOptions, dependencies: LocalOperatorDependencies) {
     this.#options = options;
@@ -85,6 +89,7 @@ export class LocalOperator {
             this.#users?.outcomeOf(user, cluster) ?? { isHandled: false },
           event: dependencies.event,
         }),
+        admissions: this.#createAdmissions(),
         tenantRules: (cluster) => this.#rules?.outcomeOf(cluster) ?? null,
         rotation: new LocalRotation({ folder: this.#folder }),
         newClusterId: () => randomBytes(16).toString("hex"),
@@ -158,6 +163,30 @@ export class LocalOperator {
     return "stopped";
   }
 
+  #createAdmissions(): AdmissionHost {
+    const store = new LocalStore({ folder: this.#folder });
+    return {
+      change: (_cluster, change) => this.#host.changeAdmission(change),
+      users: async (_cluster, admission) => {
+        const { users = [] } = await store.read();
+        return users
+          .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+          .map((user) => ({
+            name: userNameOf(user),
+            isHandled: false,
+            isVouchedFor: false,
+            ...this.#users?.standingOf(user.metadata, admission),
+          }));
+      },
+      wakeUsers: (_cluster, names) => {
+        this.#areUsersAwaited ||= names.length > 0;
+      },
+      applyRules: async ({ metadata }, signal) =>
+        (await this.#rules?.reconcile(metadata, signal))?.outcome ?? null,
+      calls: new AdmissionClient(),
+    };
+  }
+
   #loopOverUsers(signal: AbortSignal): readonly Promise<void>[] {
     const { admin, logger, event, now: nowMs } = this.#dependencies;
     const folder = this.#folder;
@@ -181,8 +210,13 @@ export class LocalOperator {
     this.#users = reconciler;
     const forgetCluster = (): void => clusters.forget(this.#options.key);
     const store = new LocalStore({ folder });
+    const takeWakeUp = (): boolean => {
+      const areAwaited = this.#areUsersAwaited;
+      this.#areUsersAwaited = false;
+      return areAwaited;
+    };
     return [
-      runUserLoop({ store, reconciler, forgetCluster, logger }, signal),
+      runUserLoop({ store, reconciler, forgetCluster, logger, takeWakeUp }, signal),
       runRulesLoop({ store, reconciler: rules, forgetCluster, logger }, signal),
     ];
   }

@@ -48,10 +48,15 @@ import { RulesReconciler } from "./users/rules-reconciler.ts";
 import { SharedClusters } from "./users/shared-clusters.ts";
 import { findUndeclaredUsers } from "./kubernetes-host/undeclared-users.ts";
 import { registerUserMetrics } from "./kubernetes-host/user-metrics.ts";
+import { AdmissionClient } from "./users/admission-calls.ts";
+import { userNameOf } from "./users/raft-user.ts";
+import type { AdmissionHost } from "./facts/admission-host.ts";
+import { SharedSecret } from "./kubernetes-host/shared-secret.ts";
 import { UserReconciler } from "./users/user-reconciler.ts";
 import {
   clusterOfWatched,
   declaredOfWatched,
+  liveOfWatched,
   progressOfWatched,
   WATCHED_FOR_RULES,
   WATCHED_USERS,
@@ -114,6 +119,7 @@ export class OperatorProcess {
   readonly #backups: readonly MainLoop[];
   readonly #users: MainLoop;
   readonly #rules: RulesReconciler;
+  readonly #sharedClusters: SharedClusters;
   readonly #rulesLoop: MainLoop;
   readonly #mirrors: MainLoop;
   readonly #ending: EndingNamespaces;
@@ -174,8 +180,9 @@ export class OperatorProcess {
     registerUserMetrics({ registry, users: () => this.#users.objects });
     registerMirrorMetrics({ registry, mirrors: () => this.#mirrors.objects });
     const userHost = new KubernetesUsers({ client, host, events: this.#events });
-    const { rules, users } = this.#createUserReconcilers(userHost, host);
+    const { rules, users, clusters } = this.#createUserReconcilers(userHost, host);
     this.#rules = rules;
+    this.#sharedClusters = clusters;
     // When a namespace is deleted, the operator can lose its permissions there before it has
     // removed its finalizers. That only concerns its own namespace and those that it was told to
     // watch, so only these get special care. In all others, it keeps its permissions until
@@ -387,7 +394,11 @@ export class OperatorProcess {
   #createUserReconcilers(
     host: KubernetesUsers,
     { certificates }: KubernetesHost,
-  ): { readonly rules: RulesReconciler; readonly users: UserReconciler } {
+  ): {
+    readonly rules: RulesReconciler;
+    readonly users: UserReconciler;
+    readonly clusters: SharedClusters;
+  } {
     const shared = { host, users: new UserAdminClient(), logger: this.#logger, nowMs: Date.now };
     const clusters = new SharedClusters({ ...shared, certificates, admin: this.#admin });
     const onChanged = (cluster: ClusterKey): void => {
@@ -401,7 +412,37 @@ export class OperatorProcess {
     const rules = new RulesReconciler({ ...shared, clusters, onChanged });
     return {
       rules,
+      clusters,
       users: new UserReconciler({ ...shared, admin: this.#admin, clusters, rules, onCreated }),
+    };
+  }
+
+  #createAdmissions(client: KubeClient, users: () => UserReconciler): AdmissionHost {
+    const secret = new SharedSecret({ client });
+    const usersOf = (cluster: ClusterKey) =>
+      liveOfWatched(this.#users.objects, cluster).map((key) => ({
+        key,
+        name: userNameOf({ metadata: key }),
+      }));
+    return {
+      change: (...request) => secret.changeAdmission(...request),
+      users: async (cluster, admission) =>
+        this.#users.seesAll
+          ? usersOf(cluster.metadata).map(({ key, name }) => ({
+              name,
+              ...users().standingOf(key, admission),
+            }))
+          : null,
+      wakeUsers: ({ metadata }, names) => {
+        this.#sharedClusters.forget(metadata);
+        const wanted = new Set(names);
+        for (const { key } of usersOf(metadata).filter(({ name }) => wanted.has(name))) {
+          this.#users.look(key);
+        }
+      },
+      applyRules: async ({ metadata }, signal) =>
+        (await this.#rules.reconcile(metadata, signal)).outcome,
+      calls: new AdmissionClient(),
     };
   }
 
@@ -439,6 +480,7 @@ export class OperatorProcess {
             },
             signal,
           ),
+        admissions: this.#createAdmissions(client, users),
         tenantRules: (cluster) => this.#rules.outcomeOf(cluster),
         restores: new KubernetesRestores({
           client,

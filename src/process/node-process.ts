@@ -122,7 +122,10 @@ export class NodeProcess implements ProcessControl {
 
   constructor(options: NodeProcessOptions, dependencies: NodeProcessDependencies) {
     this.#options = options;
-    this.#bar = new ClientBar(options.dataDir);
+    this.#bar = new ClientBar(options, {
+      ...dependencies,
+      node: () => (this.#isNodeRunning ? (this.#assigned?.node ?? null) : null),
+    });
     this.#restored = new RestoredStart(options, dependencies);
     const hasTenants = (): boolean => (this.#kv()?.auth.state.tenants.size ?? 0) > 0;
     this.#settings = new OwnerSettings(options, { ...dependencies, hasTenants });
@@ -311,6 +314,10 @@ export class NodeProcess implements ProcessControl {
       checkSchedule: (schedule) => this.#integrity.setSchedule(schedule),
       replacedClusterId: (clusterId) => this.#noteReplaced(clusterId),
       admittedClusterId: (clusterId) => this.#admitClientsOf(clusterId),
+      admission: async (admission) => {
+        await this.#bar.follow(admission);
+        void this.#followMembership();
+      },
     });
   }
 
@@ -322,7 +329,7 @@ export class NodeProcess implements ProcessControl {
   async #admitClientsOf(clusterId: string): Promise<void> {
     const identity = this.#storage.identity();
     if (this.#bar.isBarred && identity.kind === "assigned" && identity.clusterId === clusterId) {
-      await this.#bar.lift();
+      await this.#bar.endRestore();
       await this.#followMembership();
     }
   }
@@ -520,10 +527,8 @@ export class NodeProcess implements ProcessControl {
     if (this.#assigned === null) {
       return { kind: "starting" };
     }
-    if (this.#bar.isBarred) {
-      return { kind: "withdrawn", sentence: CLIENTS_BARRED };
-    }
-    return runningCondition(this.#assigned.node, this.#integrity.whyUnready());
+    const bar = this.#bar.isBarred ? CLIENTS_BARRED : null;
+    return runningCondition(this.#assigned.node, this.#integrity.whyUnready(), bar);
   }
 
   /**
@@ -623,6 +628,7 @@ export class NodeProcess implements ProcessControl {
         security: () => this.tls.outgoing(),
         admitted: (stream) => this.#clients.follow(stream),
         clientRules: () => this.#clients.rules,
+        areClientsBarred: () => this.#bar.isBarred,
         crashPoint,
         peersChanged: () => void this.#followMembership(),
         repairs: this.#integrity.repairs,
@@ -777,6 +783,7 @@ export class NodeProcess implements ProcessControl {
     await this.#assigned?.close();
     await this.#dependencies.abandoned.settled();
     await this.#settings.close();
+    await this.#bar.close();
     await this.#storage.close();
     await this.#ports.close();
   }

@@ -18,6 +18,8 @@ export interface ReadinessFacts {
   readonly isStateMissing: boolean;
   /** Why damaged data keeps this node from serving. It is missing or null if nothing does. */
   readonly damage?: string | null;
+  /** Why the node keeps its client port closed although it could serve, if it does. */
+  readonly bar?: string | null;
 }
 
 export type NodeCondition =
@@ -32,6 +34,7 @@ export type NodeCondition =
 export function runningCondition(
   node: Pick<RaftNode, "leadership" | "appliedState">,
   damage: string | null = null,
+  bar: string | null = null,
 ): NodeCondition {
   const { nodeId, leader, serving } = node.leadership();
   const { confState, incomingSnapshot, isStateMissing } = node.appliedState();
@@ -45,6 +48,7 @@ export function runningCondition(
       incomingSnapshot,
       isStateMissing,
       damage,
+      bar,
     },
   };
 }
@@ -118,7 +122,11 @@ export class Readiness {
     if (facts.isStateMissing) {
       return notReady(waitsForState(facts));
     }
-    return serving.kind === "serving" ? { ready: true } : notReady(serving.reason);
+    if (serving.kind !== "serving") {
+      return notReady(serving.reason);
+    }
+    // The bar is named last, so that the operator can tell that nothing else is wrong.
+    return typeof facts.bar === "string" ? notReady(facts.bar) : { ready: true };
   }
 }
 

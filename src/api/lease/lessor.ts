@@ -58,6 +58,8 @@ export interface LessorDependencies {
   readonly machine: Pick<KvStateMachine, "leases" | "auth">;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Returns true while no client can renew a lease, because none has been admitted yet. */
+  readonly areClientsBarred?: () => boolean;
 }
 
 /**
@@ -85,7 +87,7 @@ export class Lessor implements Disposable {
     this.#dependencies = dependencies;
     const isStalled = (): boolean => {
       const { leader, turnMs } = node.leadership();
-      return leader === null || turnMs >= TURN_MAX_MS;
+      return leader === null || turnMs >= TURN_MAX_MS || dependencies.areClientsBarred?.() === true;
     };
     this.#time = new RunningTime({ stepMaxMs: STEP_MAX_MS }, { clock, isStalled });
     this.#leaseClock = new LeaseClock({ machine, time: this.#time });

@@ -10,6 +10,7 @@ import {
 import type { MemberAuth } from "../auth/member-auth.ts";
 import { createAccessMethods, toAccessFields } from "../admin/access-methods.ts";
 import { compactLogMethod } from "../admin/compact-log.ts";
+import { continueAfterLossMethod } from "../admin/continue-after-loss.ts";
 import { hashStateMethod } from "../admin/hash-state.ts";
 import {
   checkIdentityRequest,
@@ -157,6 +158,7 @@ export function createAdminService(
       ...createAccessMethods(control),
       ...createMembershipMethods(dependencies),
       setAuthModeMethod(dependencies),
+      continueAfterLossMethod(dependencies),
       compactLogMethod(dependencies),
       hashStateMethod(dependencies),
     ],

@@ -71,7 +71,7 @@ export interface NodeMember {
 export type NodeStatus =
   | {
       readonly state: "Unassigned";
-      /** Set if the volume was restored in place, and the node can begin a cluster with it. */
+      /** Set if the volume was restored, and the node can begin a cluster with it. */
       readonly holdsClients?: true;
       readonly memberAuth?: NodeMemberAuth;
       /** Set while the node tries its state machine on a restored volume. */
@@ -118,6 +118,8 @@ export type NodeStatus =
       readonly leadTransfereeId: number | null;
       readonly ready: boolean;
       readonly notReadyReason: string;
+      /** Set while the node keeps its client port closed until the operator admits the clients. */
+      readonly holdsClients?: true;
       /** Why the node refuses writes for lack of disk space. Empty while there is space. */
       readonly spaceShortage: string;
       /** The disk format that the cluster uses. It is absent if the node does not report it. */
@@ -699,6 +701,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     leadTransfereeId: leadTransfereeId === 0 ? null : leadTransfereeId,
     ready: answer.ready,
     notReadyReason: answer.notReadyReason,
+    ...(answer.holdsClients ? { holdsClients: true } : {}),
     spaceShortage: answer.spaceShortage,
     ...(answer.formatVersionUsed === 0 ? {} : { formatVersion: answer.formatVersionUsed }),
     formatVersionMax: answer.formatVersionMax,

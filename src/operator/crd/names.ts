@@ -112,6 +112,8 @@ export const TOKEN_PATH = "/etc/raft/admin-token";
  * cluster is abandoned when it has lost its quorum for good and a new cluster replaces it.
  */
 export const ABANDONED_KEY = "abandoned-clusters";
+/** The key in the admin token's Secret that has the record of the latest admission of clients. */
+export const ADMISSION_KEY = "admission";
 
 export function statefulSetName(clusterName: string): string {
   return clusterName;

@@ -87,6 +87,7 @@ export interface ClusterReasons {
       | SpecChangeReason
       | SlowStepReason
       | "AdminUnreachable"
+      | "AdmittingClients"
       | "AppSecretMissing"
       | "BootstrapPending"
       | "SecretMissing"
@@ -292,6 +293,9 @@ export interface EventReasons {
     | "Restored"
     | "RestoreCancelled"
     | "RestoreFailed"
+    | "RevisionRaised"
+    | "RevisionNotRaised"
+    | "UsersLocked"
     | "AbandonmentCleared";
   backups:
     | "BackupComplete"

@@ -1,5 +1,5 @@
 import { MEMBERS_MAX } from "../crd/api-types.ts";
-import type { Admission } from "../crd/admission.ts";
+import { type Admission, keepsClientsOut } from "../crd/admission.ts";
 import { podsToAsk } from "./look.ts";
 import type { Look } from "./look.ts";
 import { type Credentials, credentialsOf } from "../../tls/certificate-folder.ts";
@@ -60,6 +60,8 @@ export interface ClusterObservation
   readonly retained?: RetainedStatus;
   /** The record of the latest admission of clients. It is only read while a pod runs. */
   readonly admission?: Admission;
+  /** What that admission is waiting for. It is absent while the cluster has no working leader. */
+  readonly admissionWait?: string;
   /** Whether `spec.deletionProtection` is enforced. It is null or absent if that is not set. */
   readonly protection?: ProtectionCheck | null;
   /** The certificates that the nodes load, or null if they have none that can be used. */
@@ -70,10 +72,10 @@ export interface ClusterObservation
    */
   readonly latestBackup?: CompleteBackup | null;
   /**
-   * The names of operator-managed users in the cluster that have no RaftUser resource; null or
-   * absent if that is not known.
+   * The operator-managed users in the cluster that have no RaftUser resource; null or absent if
+   * that is not known.
    */
-  readonly undeclaredUsers?: readonly string[] | null;
+  readonly undeclaredUsers?: readonly UndeclaredUser[] | null;
   /**
    * How far the tenants follow the owner's present rules, or null if that is not known yet. It is
    * absent where nothing applies those rules.
@@ -107,6 +109,12 @@ export interface ListedUsers {
    */
   readonly version: string;
   readonly names: readonly string[];
+}
+
+export interface UndeclaredUser {
+  readonly name: string;
+  /** Whether the user has no credentials. It is absent if the leader was not asked. */
+  readonly isLocked?: boolean;
 }
 
 export interface UndeclaredUsersQuestion {
@@ -158,7 +166,7 @@ export async function ask(
  * undefined, the nodes keep its current value.
  */
 function settingsOf(seen: Look): MemberSettings {
-  const { cluster, scaleCommand } = seen;
+  const { cluster, scaleCommand, admission } = seen;
   const { spec, status } = cluster;
   const peerPlaces = podsToAsk(seen).flatMap(({ peerAddress: address, peerFoundAt: foundAt }) =>
     foundAt === null ? [] : [{ address, foundAt }],
@@ -171,6 +179,12 @@ function settingsOf(seen: Look): MemberSettings {
   return {
     replacedClusterId: restore && isIrreversible(restore) ? restore.replacedClusterID : undefined,
     admittedClusterId: restore === null ? status?.clusterID : undefined,
+    admission: admission && {
+      id: admission.id,
+      isComplete: !keepsClientsOut(admission),
+      // Members that have kept running while their resource was created again lack no writes.
+      closesPort: admission.isFromSnapshots === true,
+    },
     peerPlaces,
     scaleCommand,
     tlsPolicy: spec.paused ? undefined : status?.tls?.policy,

@@ -1,4 +1,5 @@
 import type { CertificateStore } from "../cluster-certificates/certificate-store.ts";
+import type { Admission } from "../crd/admission.ts";
 import type { ClaimTemplateFacts } from "../crd/claim-template.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import type { RetainedStatus } from "../crd/retention.ts";
@@ -59,6 +60,8 @@ export interface VolumeObservation {
      * template, admission has changed it, and would change the next claim too.
      */
     readonly isFromTemplate?: boolean;
+    /** True if the claim's volume was filled from a storage snapshot or from another volume. */
+    readonly hasDataSource?: boolean;
   };
 }
 
@@ -346,6 +349,8 @@ export interface WorkloadRequest {
    * this version.
    */
   readonly observedVersion: number | null;
+  /** It is awaited before the workload is created, once the files of `SharedFiles` exist. */
+  readonly beforeCreation?: () => Promise<void>;
 }
 
 /** The files that every node of a cluster is given. In Kubernetes, they are in one Secret. */
@@ -359,6 +364,8 @@ export interface SharedFiles {
   readonly abandonedClusterIds: readonly string[];
   /** What was kept of the status of the last cluster with this name, if anything. */
   readonly retained?: RetainedStatus;
+  /** The record of the latest admission of clients, if there is one. */
+  readonly admission?: Admission;
 }
 
 /** A backup of a cluster that was saved successfully. */

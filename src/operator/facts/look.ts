@@ -6,7 +6,7 @@ import type { Host, HostObservation, PodObservation, SharedFiles } from "./host.
  * One observation of a cluster as its host (Kubernetes or this computer) sees it, with the
  * credentials that are needed to call its nodes.
  */
-export interface Look extends HostObservation, Pick<SharedFiles, "retained"> {
+export interface Look extends HostObservation, Pick<SharedFiles, "retained" | "admission"> {
   /**
    * The token for the nodes' admin ports. It is null if there is no node to call, or until the
    * operator has created the token.

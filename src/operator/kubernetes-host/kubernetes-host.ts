@@ -402,6 +402,7 @@ export class KubernetesHost implements Host {
       signal,
     );
     await keepSecrets();
+    await workload.beforeCreation?.();
     await writeStatefulSet();
   }
 

@@ -272,6 +272,7 @@ export function observeVolume(
             storageClassName: claim.spec?.storageClassName ?? null,
             isUnused: isUnused(claim),
             ...(isFromTemplate && { isFromTemplate }),
+            ...((claim.spec?.dataSource ?? claim.spec?.dataSourceRef) && { hasDataSource: true }),
           },
         },
       ];

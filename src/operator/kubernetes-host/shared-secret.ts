@@ -1,10 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { ACCEPTED_SUFFIX, parseTokens } from "../../utils/accepted-tokens.ts";
+import { formatAdmission, parseAdmission } from "../crd/admission.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import {
   ABANDONED_AT_ANNOTATION,
   ABANDONED_KEY,
+  ADMISSION_KEY,
   TOKEN_KEY,
   tokenSecretName,
 } from "../crd/names.ts";
@@ -13,6 +15,7 @@ import {
   isWronglyAbandoned,
   parseAbandoned,
 } from "../facts/abandoned-clusters.ts";
+import type { AdmissionChange } from "../facts/admission-host.ts";
 import type { SharedFiles } from "../facts/host.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { RAFT_CLUSTERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
@@ -58,7 +61,33 @@ export class SharedSecret {
     }
     const abandonedClusterIds = parseAbandoned(textIn(secret, ABANDONED_KEY));
     const retained = recordOn(secret)?.retained;
-    return { adminToken: adminToken || null, abandonedClusterIds, ...(retained && { retained }) };
+    const admission = parseAdmission(textIn(secret, ADMISSION_KEY));
+    return {
+      adminToken: adminToken || null,
+      abandonedClusterIds,
+      ...(retained && { retained }),
+      ...(admission && { admission }),
+    };
+  }
+
+  async changeAdmission(
+    cluster: RaftCluster,
+    change: AdmissionChange,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const ref = tokenRef(cluster);
+    const secret = await this.#client.get(ref, signal);
+    if (secret === null) {
+      return;
+    }
+    const before = parseAdmission(textIn(secret, ADMISSION_KEY));
+    const after = change(before);
+    if (after !== undefined && !isDeepStrictEqual(before, after)) {
+      checkUsable(cluster, ref, secret);
+      const { resourceVersion, uid } = secret.metadata;
+      const data = { [ADMISSION_KEY]: Buffer.from(formatAdmission(after)).toString("base64") };
+      await this.#client.mergePatch(ref, { metadata: { resourceVersion, uid }, data }, signal);
+    }
   }
 
   async changeTokens(

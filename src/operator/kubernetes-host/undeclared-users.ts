@@ -1,6 +1,6 @@
 import { type ClusterKey, keyText } from "../crd/names.ts";
 import { AdminError } from "../admin/admin-client.ts";
-import type { UndeclaredUsersQuestion } from "../facts/ask.ts";
+import type { UndeclaredUser, UndeclaredUsersQuestion } from "../facts/ask.ts";
 import type { UserAdminClient } from "../admin/user-admin.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { usersLeader } from "../users/look-at-user.ts";
@@ -12,9 +12,11 @@ import { clusterOfWatched } from "./watched-users.ts";
  * must not delay a repair of the cluster for long.
  */
 const DEADLINE_MS = 2000;
+/** The most users of which the leader is asked whether they are locked, with one call each. */
+const ASKED_MAX = 20;
 
 export interface UndeclaredUsersDependencies {
-  readonly users: Pick<UserAdminClient, "listUsers">;
+  readonly users: Pick<UserAdminClient, "listUsers"> & Partial<Pick<UserAdminClient, "readUser">>;
   /**
    * Returns all RaftUsers, reduced to their names, their cluster and their readiness, or null while
    * the watch on them is incomplete.
@@ -24,8 +26,8 @@ export interface UndeclaredUsersDependencies {
 
 /**
  * Returns the users that the operator once created in a cluster but that have no RaftUser now, or
- * null if that is not known at the moment. They are only reported and never disabled, since their
- * RaftUsers may not be applied yet.
+ * null if that is not known at the moment. Only an admission of clients locks them, because a
+ * promoted standby serves its primary's users without their resources.
  *
  * An idle cluster costs no call, because its users cannot change unless it applies a log entry.
  */
@@ -33,7 +35,7 @@ export async function findUndeclaredUsers(
   { observation, memory }: UndeclaredUsersQuestion,
   { users, raftUsers }: UndeclaredUsersDependencies,
   signal: AbortSignal,
-): Promise<readonly string[] | null> {
+): Promise<readonly UndeclaredUser[] | null> {
   const leader = usersLeader(observation);
   const before = raftUsers();
   if (leader.kind !== "found" || before === null) {
@@ -48,10 +50,19 @@ export async function findUndeclaredUsers(
   if (known?.version === version && undeclared(known.names, metadata, before).length === 0) {
     return [];
   }
-  let names: readonly string[];
   try {
-    const stored = await users.listUsers(leader.target, { deadlineMs: DEADLINE_MS, signal });
-    names = stored.map(({ name }) => name);
+    const options = { deadlineMs: DEADLINE_MS, signal };
+    const names = (await users.listUsers(leader.target, options)).map(({ name }) => name);
+    memory.managedUsers = { version, names };
+    // RaftUsers may have been created or deleted while the leader was listing its users. So a user
+    // counts as declared if it had a RaftUser either before or after that call.
+    const found = undeclared(names, metadata, [...before, ...(raftUsers() ?? [])]);
+    return await Promise.all(
+      found.map(async (name, at) => {
+        const stored = at < ASKED_MAX ? await users.readUser?.(leader.target, name, options) : null;
+        return { name, ...(stored && { isLocked: stored.isLocked === true }) };
+      }),
+    );
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof AdminError) {
@@ -59,10 +70,6 @@ export async function findUndeclaredUsers(
     }
     throw error;
   }
-  memory.managedUsers = { version, names };
-  // RaftUsers may have been created or deleted while the leader was listing its users. So a user
-  // counts as declared if it had a RaftUser either before or after that call.
-  return undeclared(names, metadata, [...before, ...(raftUsers() ?? [])]);
 }
 
 function undeclared(

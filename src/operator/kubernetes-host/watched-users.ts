@@ -79,6 +79,17 @@ export function declaredOfWatched(
     });
 }
 
+/** Returns those of the cached RaftUsers that name this cluster, and are not being deleted. */
+export function liveOfWatched(
+  users: readonly KubeObject[],
+  cluster: ClusterKey,
+): readonly ClusterKey[] {
+  return users
+    .filter((user) => keyText(clusterOfWatched(user)) === keyText(cluster))
+    .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+    .map(keyOf);
+}
+
 /** Returns how far a rotation has reached those of the cached RaftUsers that use this cluster. */
 export function progressOfWatched(
   users: readonly KubeObject[],

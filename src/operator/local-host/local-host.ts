@@ -1,8 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
+import { formatAdmission, parseAdmission } from "../crd/admission.ts";
+import type { AdmissionChange } from "../facts/admission-host.ts";
 import { FINALIZER, RECOVER_FROM } from "../crd/api-types.ts";
 import type { RaftCluster, RaftClusterStatus, ClusterEvent } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
@@ -17,7 +20,7 @@ import type {
 } from "../facts/host.ts";
 import type { Look } from "../facts/look.ts";
 import type { ClusterKey } from "../crd/names.ts";
-import { ABANDONED_KEY } from "../crd/names.ts";
+import { ABANDONED_KEY, ADMISSION_KEY } from "../crd/names.ts";
 import {
   changeAbandoned,
   isWronglyAbandoned,
@@ -222,10 +225,11 @@ export class LocalHost implements Host {
 
   async ensure(
     cluster: RaftCluster,
-    { size, image, observedSize }: WorkloadRequest,
+    { size, image, observedSize, beforeCreation }: WorkloadRequest,
     signal: AbortSignal,
   ): Promise<void> {
     await this.#ensureToken();
+    await beforeCreation?.();
     const template = buildTemplate(cluster);
     await this.#store.change(async (state) => {
       requireSame(state, cluster);
@@ -404,11 +408,22 @@ export class LocalHost implements Host {
   async sharedFiles(): Promise<SharedFiles> {
     const list = await readIfThere(join(this.#folder, ABANDONED_KEY));
     const { deleted } = await this.#store.read();
+    const admission = parseAdmission((await readIfThere(join(this.#folder, ADMISSION_KEY))) ?? "");
     return {
+      ...(admission && { admission }),
       ...(deleted === undefined ? {} : { retained: retainedOf(deleted.status) }),
       adminToken: await readToken(this.#folder),
       abandonedClusterIds: parseAbandoned(list ?? ""),
     };
+  }
+
+  /** Only the program that holds the cluster's file lock writes the record. */
+  async changeAdmission(change: AdmissionChange): Promise<void> {
+    const { admission, adminToken } = await this.sharedFiles();
+    const next = change(admission);
+    if (adminToken !== null && next !== undefined && !isDeepStrictEqual(next, admission)) {
+      await writeDurably(join(this.#folder, ADMISSION_KEY), formatAdmission(next), 0o600);
+    }
   }
 
   #portsElsewhere(): Promise<ReadonlyMap<number, string>> {

@@ -18,20 +18,20 @@ export interface UserLoopDependencies {
   /** Drops the cached state of the cluster, whose members send no notifications. */
   readonly forgetCluster: () => void;
   readonly logger: Logger;
+  /** Returns true once after each request to reconcile all users at once. */
+  readonly takeWakeUp?: () => boolean;
 }
 
 /** Reconciles the users of a local cluster until the signal aborts. It rejects only for a bug. */
 export function runUserLoop(
-  { store, reconciler, forgetCluster, logger }: UserLoopDependencies,
+  { store, reconciler, forgetCluster, logger, takeWakeUp }: UserLoopDependencies,
   signal: AbortSignal,
 ): Promise<void> {
   let allDueAtMs = 0;
   return repeat(
     async () => {
-      const { resource, users = [] } = await store.read();
-      // A restored cluster keeps its clients waiting until it has the present credentials.
-      const isAwaited = resource?.status?.restore?.phase === "Opening";
-      const areAllDue = isAwaited || performance.now() >= allDueAtMs;
+      const { users = [] } = await store.read();
+      const areAllDue = takeWakeUp?.() === true || performance.now() >= allDueAtMs;
       if (areAllDue) {
         allDueAtMs = performance.now() + STEADY_MS;
       }

@@ -1,5 +1,6 @@
 import type { MemberStatus } from "../crd/api-types.ts";
 import type { NodeMember } from "../admin/admin-client.ts";
+import { isFitToServe } from "../facts/admission-host.ts";
 import type { PodObservation } from "../facts/host.ts";
 import { assignedPods, identify, leaderOf } from "./identity.ts";
 import type { AssignedPod, Identity } from "./identity.ts";
@@ -35,7 +36,8 @@ export interface Assessment {
   /**
    * The pod names of the voters whose node does not respond, reports itself unhealthy, or does not
    * keep up with the leader. This does not include a pod whose node is healthy but that has not
-   * passed its readiness probe yet, or a node that has only just lost its leader.
+   * passed its readiness probe yet, a node that has only just lost its leader, or one that only
+   * waits for its clients to be admitted.
    */
   readonly unhealthy: readonly string[];
   /**
@@ -74,7 +76,9 @@ export function assess(observation: ClusterObservation): Assessment {
     },
     unhealthy: voters
       .filter(
-        (member) => fallsShort(member, leader) || !own.some(({ node }) => isWell(node, member)),
+        (member) =>
+          fallsShort(member, leader) ||
+          !own.some(({ node }) => isSelf(node, member) && isFitToServe(node) && !node.stopping),
       )
       .map((member) => member.podName),
     silentVoters: voters.filter((member) =>

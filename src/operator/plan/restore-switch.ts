@@ -1,28 +1,19 @@
 import { someNames } from "../../utils/some-names.ts";
+import { keepsClientsOut } from "../crd/admission.ts";
 import type { RestoreStatus } from "../crd/api-types.ts";
 import { retainedFor } from "../crd/retention.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { describeFailure } from "../crd/tenant-rules.ts";
-import { closedNow } from "../verdicts/closed.ts";
 import { endsProcesses, servingPods } from "../members/restore-places.ts";
-import { planAuthMode } from "../verdicts/auth-mode.ts";
 import { type Unaccounted, unaccountedPods } from "./abandonment.ts";
 import { lastCheck } from "./restore-access.ts";
 import {
   enter,
-  hasLasted,
   type RestoreDecision,
   type RestoreFacts,
   type RestoreRecord,
   waitWith,
 } from "./restore-decision.ts";
-import { hasUsers } from "../crd/access.ts";
-
-/**
- * How long clients are kept out for users whose credentials are not in force yet. Those users are
- * disabled until then, so ending the wait lets nobody in who should stay out.
- */
-const USERS_MAX_MS = 300_000;
 
 /**
  * Records that the old cluster is abandoned, which is the point of no return. An unfinished
@@ -158,22 +149,16 @@ function reserveNew(facts: RestoreFacts, place: Partial<RestoreStatus>): Restore
 /** The member keeps its client port closed until the status says that the restore is complete. */
 function open(facts: RestoreFacts): RestoreDecision | null {
   const { observation, restore, seen } = facts;
-  if (planAuthMode(observation).kind !== "done" && observation.authRefusal === undefined) {
-    return waitWith(facts, "putting spec.auth.mode in force");
+  if (keepsClientsOut(observation.admission)) {
+    return waitWith(facts, observation.admissionWait ?? "putting the present users in force");
   }
-  if (awaitsSuspensions(facts)) {
-    return waitWith(facts, "putting the suspensions of spec.auth.tenants in force");
-  }
-  const awaited = seen.users?.filter(({ isHandled }) => !isHandled).map(({ name }) => name);
-  const isDone = awaited === undefined ? !hasUsers(observation.cluster) : awaited.length === 0;
-  const who = awaited === undefined ? "the RaftUsers" : someNames(awaited, 10);
-  if (!isDone && !hasLasted(facts, USERS_MAX_MS)) {
-    return waitWith(facts, `putting the credentials of ${who} in force`);
-  }
+  const awaited = (seen.users ?? []).flatMap(({ name, isHandled }) => (isHandled ? [] : [name]));
   const refused = (seen.users ?? []).flatMap(({ name, isRefused }) => (isRefused ? [name] : []));
   const warnings = [
     ...(observation.tenantRules?.failures ?? []).slice(0, 10).map(describeFailure),
-    ...(isDone ? [] : [`${who} cannot log in until they are reconciled`]),
+    ...(awaited.length === 0
+      ? []
+      : [`${someNames(awaited, 10)} cannot log in until they are reconciled`]),
     ...(refused.length === 0
       ? []
       : [
@@ -184,20 +169,4 @@ function open(facts: RestoreFacts): RestoreDecision | null {
     message: `cluster ${restore.clusterID} serves the backup, and continues at ${restore.report?.stateMachine === undefined ? "revision" : "log index"} ${restore.report?.revision}`,
     ...withWarning(restore, ...warnings),
   });
-}
-
-/**
- * This wait has no time limit, because its end would let a suspended tenant in. Only a refusal ends
- * it, which comes from a release that could not have kept that tenant out before either.
- */
-function awaitsSuspensions({ observation }: RestoreFacts): boolean {
-  const { cluster, tenantRules } = observation;
-  const hasAny = cluster.spec.auth?.tenants?.some(({ suspend }) => suspend === true) === true;
-  if (!hasAny || tenantRules === undefined || closedNow(observation) !== null) {
-    return false;
-  }
-  return (
-    tenantRules?.failures.some(({ kind, refusal }) => kind === "suspend" && refusal === null) ??
-    true
-  );
 }

@@ -26,6 +26,8 @@ export interface ActRequest {
    * leads.
    */
   readonly leaderDeadlineMs: number;
+  /** It is awaited before a cluster without pods gets some. */
+  readonly beforeStart?: () => Promise<void>;
   readonly signal: AbortSignal;
 }
 
@@ -233,16 +235,20 @@ async function execute(
 async function ensure(
   { workload, observedSize, observedVersion }: Extract<Step, { kind: "ensure" }>,
   host: Host,
-  { observation, signal }: ActRequest,
+  { observation, beforeStart, signal }: ActRequest,
 ): Promise<void> {
   const { cluster } = observation;
+  if (observedSize === 0 && workload.size > 0) {
+    await beforeStart?.();
+  }
   const shrinks =
     workload.size < (observedSize ?? 0) ||
     (workload.firstOrdinal ?? 0) > (observation.workload?.firstOrdinal ?? 0);
   if (cluster.status !== undefined && shrinks) {
     await host.writeStatus(cluster, cluster.status, signal);
   }
-  return host.ensure(cluster, { ...workload, observedSize, observedVersion }, signal);
+  const creation = observedSize === null && beforeStart && { beforeCreation: beforeStart };
+  return host.ensure(cluster, { ...workload, observedSize, observedVersion, ...creation }, signal);
 }
 
 async function abandon(

@@ -82,6 +82,8 @@ export class ClusterMemory {
   readonly transients: Transients;
   evictionWait: EvictionWait | null = null;
   managedUsers: ListedUsers | null = null;
+  /** Since when the cluster has had a leader in this phase of an admission of clients. */
+  admission: { readonly version: string; readonly sinceMs: number } | null = null;
   protection: ProtectionMemory["protection"] = null;
   /** The last check of the credentials, unless it has found one missing. */
   credentials: { readonly state: CertificateState | undefined; readonly seenMs: number } | null =

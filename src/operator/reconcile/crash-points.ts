@@ -54,7 +54,7 @@ type ListedKind = (typeof ACTING_KINDS)[number] & StepKind;
 export const OPERATOR_CRASH_POINTS: readonly string[] = ACTING_KINDS.flatMap((kind) => [
   crashPointName("before", kind),
   crashPointName("after", kind),
-]);
+]).concat("operator-before-record-admission", "operator-after-record-admission");
 
 export function crashPointName(when: "before" | "after", kind: ListedKind): string {
   return `operator-${when}-${kind.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;

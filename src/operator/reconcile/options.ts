@@ -1,7 +1,8 @@
 import type { AdminApi } from "../admin/admin-client.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { RulesOutcome } from "../crd/tenant-rules.ts";
-import type { UndeclaredUsersQuestion } from "../facts/ask.ts";
+import type { AdmissionHost } from "../facts/admission-host.ts";
+import type { UndeclaredUser, UndeclaredUsersQuestion } from "../facts/ask.ts";
 import type { Host } from "../facts/host.ts";
 import type { RestoreHost } from "../facts/restore-host.ts";
 import type { ProtectionCheck, ProtectionQuestion } from "../facts/protection.ts";
@@ -47,6 +48,8 @@ export interface ClusterReconcilerDependencies {
   readonly rotation?: RotationHost;
   /** If this is left out, requests to restore in place are ignored. */
   readonly restores?: RestoreHost;
+  /** If this is left out, clients never wait for an admission. */
+  readonly admissions?: AdmissionHost;
   readonly logger: Logger;
   /** Unix time in milliseconds. */
   readonly now: () => number;
@@ -70,7 +73,7 @@ export interface ClusterReconcilerDependencies {
   readonly undeclaredUsers?: (
     question: UndeclaredUsersQuestion,
     signal: AbortSignal,
-  ) => Promise<readonly string[] | null>;
+  ) => Promise<readonly UndeclaredUser[] | null>;
   /** Says how far the tenants follow the owner's rules, or returns null if that is not known. */
   readonly tenantRules?: (cluster: RaftCluster) => RulesOutcome | null;
   /** Checks whether `spec.deletionProtection` is enforced. Only Kubernetes can enforce it. */

@@ -17,6 +17,13 @@ import { differsMaterially } from "../verdicts/status.ts";
 import type { StepFailure } from "../verdicts/step-failure.ts";
 import { certificatesEveryMs } from "../cluster-certificates/certificate-keeper.ts";
 import { isRotating } from "../crd/rotation.ts";
+import { keepsClientsOut } from "../crd/admission.ts";
+import {
+  type AdmissionDependencies,
+  barBeforeStart,
+  isAdmissionDue,
+  keepAdmission,
+} from "./keep-admission.ts";
 import { keepCredentials } from "./keep-credentials.ts";
 import type { ClusterMemories } from "./cluster-memories.ts";
 import type { ClusterMemory } from "./cluster-memory.ts";
@@ -181,7 +188,8 @@ export class ReconcilePass {
       tenantRules: this.#dependencies.tenantRules?.(seen.cluster),
       protection: (await this.#dependencies.checkProtection?.(question, this.#signal)) ?? null,
     };
-    const observation = await this.#keepAuthMode(await this.#keepCredentials(asked));
+    const secured = await this.#keepAuthMode(await this.#keepCredentials(asked));
+    const observation = secured && (await this.#keepAdmission(secured));
     if (observation === null) {
       return null;
     }
@@ -292,6 +300,39 @@ export class ReconcilePass {
   }
 
   /**
+   * Works on the admission of clients to a cluster that starts from earlier data. Returns null if
+   * the cluster has to be observed again.
+   */
+  async #keepAdmission(observation: ClusterObservation): Promise<ClusterObservation | null> {
+    const dependencies = this.#admissionOf(observation);
+    if (dependencies === null) {
+      return observation;
+    }
+    if (this.#isQuiet) {
+      this.#isQuiet = !isAdmissionDue(observation);
+      return this.#isQuiet ? observation : null;
+    }
+    const outcome = await keepAdmission(observation, dependencies);
+    if (outcome.kind === "changed") {
+      this.#dependencies.looks.forget(this.#key);
+      return null;
+    }
+    if (outcome.kind === "failed") {
+      this.#logger.warn("the admission of clients failed", { ...this.#key, why: outcome.why });
+    }
+    return outcome.why !== null && keepsClientsOut(observation.admission)
+      ? { ...observation, admissionWait: outcome.why }
+      : observation;
+  }
+
+  #admissionOf(observation: ClusterObservation): AdmissionDependencies | null {
+    const { admissions, host, now, newClusterId } = this.#dependencies;
+    const [memory, signal] = [this.#memoryOf(observation), this.#signal];
+    const { crashPoint } = this.#act;
+    return admissions ? { admissions, host, now, newClusterId, crashPoint, memory, signal } : null;
+  }
+
+  /**
    * Executes one planned action and handles its outcome. Returns null if the reconcile has to
    * continue with another action.
    */
@@ -342,8 +383,10 @@ export class ReconcilePass {
       if (step.kind === "reserveBootstrap") {
         await this.#dependencies.checkFounding?.(observation.cluster, this.#signal);
       }
+      const admission = this.#admissionOf(observation);
       const written = await act(step, this.#act, {
         observation,
+        ...(admission && { beforeStart: () => barBeforeStart(observation, admission) }),
         deadlineMs: this.#options.adminDeadlineMs,
         leaderDeadlineMs: this.#options.leaderDeadlineMs,
         signal: this.#signal,

@@ -1,4 +1,5 @@
 import { CLOSED_REASONS, CLOSED_TEXTS, type ClosedAs, closedAs } from "../crd/closed-cluster.ts";
+import { isFitToServe } from "../facts/admission-host.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import { copied } from "../crd/reasons.ts";
@@ -13,7 +14,7 @@ const ADVICE: Readonly<Record<ClosedAs, string>> = {
 /** Returns why the cluster is closed, or null. Without a ready leader, the last status holds. */
 export function closedNow(observation: ClusterObservation): ClosedAs | null {
   const leader = leaderOf(assignedPods(observation))?.node;
-  return leader?.ready === true ? (leader.closedAs ?? null) : closedAs(observation.cluster);
+  return leader && isFitToServe(leader) ? (leader.closedAs ?? null) : closedAs(observation.cluster);
 }
 
 /** Computes the status condition Closed, which a cluster has only once a mirror has closed it. */

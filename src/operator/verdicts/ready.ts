@@ -41,6 +41,7 @@ export function readyVerdict(input: ReadyFacts): VerdictOf<"Ready"> {
   return (
     whyNoCluster(facts) ??
     whyStuck(facts) ??
+    whyClientsWait(facts) ??
     whyNotServing(input) ??
     whyNotAsSpecified(input) ??
     whyMembersAreNotReady(facts) ??
@@ -76,6 +77,16 @@ function whyNoCluster(facts: ConditionFacts): VerdictOf<"Ready"> | null {
     default:
       return null;
   }
+}
+
+function whyClientsWait({ observation }: ConditionFacts): VerdictOf<"Ready"> | null {
+  const { admissionWait } = observation;
+  return admissionWait === undefined
+    ? null
+    : no(
+        "AdmittingClients",
+        `the cluster starts from earlier data, so clients wait until the present access is in force: ${admissionWait}`,
+      );
 }
 
 function whyStuck(facts: ConditionFacts): VerdictOf<"Ready"> | null {

@@ -34,6 +34,7 @@ const ABOUT_SPEC: ReadonlySet<FilteredType> = new Set(["Ready", "ScaleBlocked"])
  */
 const AT_ONCE: ReadonlySet<string> = new Set([
   "Deleting",
+  "AdmittingClients",
   "RollingUpdate",
   "MemberRestarting",
   "MovingMember",

@@ -47,6 +47,7 @@ const BAD_WHEN_TRUE: ReadonlySet<ConditionType> = new Set([
  */
 const ASKED_FOR: ReadonlySet<string> = new Set([
   "Deleting",
+  "AdmittingClients",
   "RollingUpdate",
   "MemberRestarting",
   "MovingMember",

@@ -83,6 +83,8 @@ export interface MachineDependencies {
   /** How much history of the key-value store is kept. */
   readonly historyBounds: () => HistoryBounds;
   readonly holdPolicy: () => HoldPolicy;
+  /** Returns true while the member waits for the operator to admit its clients. */
+  readonly areClientsBarred?: () => boolean;
   /** The `authorization` header for calls to peers. */
   readonly authorization: () => string;
   /** Whether calls to peers use TLS. */

@@ -18,6 +18,7 @@ type Stored = Omit<
   | "abandonedClusterIds"
   | "replacedClusterId"
   | "admittedClusterId"
+  | "admission"
   // These settings have files of their own, because they hold whatever the member's options are.
   | "revokedNames"
   | "metricsKey"

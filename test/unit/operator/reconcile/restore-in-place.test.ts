@@ -18,6 +18,7 @@ import { ABANDONED_REASON } from "../../../../src/operator/facts/abandoned-clust
 import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-reconciler.ts";
 import { ABANDONED } from "../../../../src/process/identity/recovery-refusal.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { FakeAdmissions } from "./fake-admissions.ts";
 import { type FakeWorld, KEY } from "./fake-world.ts";
 import { ReplacementWorld } from "./replacement-world.ts";
 import { Killed, settle, SIGNAL, startCluster, voterOrdinals } from "./scaling-world.ts";
@@ -35,6 +36,7 @@ const REPORT = {
 class Scene implements RestoreHost {
   readonly world: FakeWorld;
   readonly oldId: string;
+  readonly admissions: FakeAdmissions;
   outcome: Filling = { kind: "complete", report: REPORT };
   /** What the node on the new volume reports about it. */
   trial: { holdsClients?: true; isCheckingRestore?: true; restoreRefusal?: string } = {
@@ -57,6 +59,7 @@ class Scene implements RestoreHost {
   private constructor(world: FakeWorld) {
     this.world = world;
     this.oldId = world.current().status?.clusterID ?? "";
+    this.admissions = new FakeAdmissions(world);
     const status = world.status.bind(world);
     const bootstrap = world.bootstrap.bind(world);
     const stopped = new Set<string>();
@@ -149,6 +152,7 @@ class Scene implements RestoreHost {
           host: this.world,
           admin: this.world,
           restores: this,
+          admissions: this.admissions,
           tenantRules: () => this.rules,
           logger: SILENT_LOGGER,
           now: () => this.nowMs,
@@ -456,14 +460,17 @@ describe("a restore in place", () => {
     const cluster = scene.world.current();
     const auth = { tenants: [{ namespace: "a", name: "b", suspend: true }] } as const;
     scene.world.cluster = { ...cluster, spec: { ...cluster.spec, auth } };
+    scene.admissions.rules = null;
     await scene.ask();
     await scene.confirm();
     scene.nowMs += 3_600_000;
     scene.rules = { failures: [{ kind: "suspend", tenant: "a/b", refusal: null }], unknown: [] };
+    scene.admissions.rules = scene.rules;
     await scene.run();
     expect([scene.restore?.phase, scene.admitted]).toEqual(["Opening", undefined]);
 
     scene.rules = { failures: [], unknown: ["a/b"] };
+    scene.admissions.rules = scene.rules;
     await scene.run();
 
     expect(scene.admitted).toBe(scene.restore?.clusterID);
@@ -474,12 +481,12 @@ describe("a restore in place", () => {
 
   it("keeps clients out until the present users are in force", async () => {
     const scene = await Scene.start();
-    scene.users = [{ name: "default/a", keyPrefix: null, isHandled: false }];
+    scene.admissions.raftUsers = { "default/a": "stuck" };
     await scene.ask();
     await scene.confirm();
     expect([scene.restore?.phase, scene.admitted]).toEqual(["Opening", undefined]);
 
-    scene.users = [{ name: "default/a", keyPrefix: null, isHandled: true }];
+    scene.admissions.raftUsers = { "default/a": "sound" };
     await scene.run();
 
     expect(scene.admitted).toBe(scene.restore?.clusterID);
