@@ -11,9 +11,9 @@ import { GROUP_BYTES } from "./restore-writes.ts";
 import type { PlannedChange, TenantChange } from "./tenant-difference.ts";
 
 /**
- * What `kv restore` does about a key that differs from the backup. It will `skip` a key with a lease,
- * or with `--include-leased` only one whose lease has ended. Without `--prune`, it will `keep` a
- * key that the backup lacks.
+ * What `kv restore` does about a key that differs from the backup. It will `skip` a key with a
+ * lease, or with `--include-leased` only one whose lease has ended. Without `--prune`, it will
+ * `keep` a key that the backup lacks.
  */
 export type Action = "add" | "change" | "delete" | "keep" | "skip";
 

@@ -1,6 +1,8 @@
+import type { KeyValueView } from "../model/key-value.ts";
 import { isBeingRestored } from "../model/restore-gate.ts";
 import { storedAuth } from "../state-machine/kv/auth/auth-rows.ts";
 import type { AuthState } from "../state-machine/kv/auth/auth-state.ts";
+import { isProgressKey } from "../state-machine/kv/rows/keyspace-rows.ts";
 import { TABLE_AUTH } from "../state-machine/kv/rows/layout.ts";
 import { MemoryStateStage, MemoryStateStore } from "../state-machine/memory-state-store.ts";
 import type { StateStage } from "../state-machine/types.ts";
@@ -9,22 +11,27 @@ import type { Snapshot } from "./snapshot.ts";
 
 /**
  * Writes a snapshot's rows to `stage`, and also returns the users, roles and tenants that the
- * snapshot has.
+ * snapshot has. `view` has their rows, and the progress of the copies into its keyspaces.
  */
 export async function stageWithAuth(
   snapshot: Snapshot,
   stage: StateStage,
-): Promise<{ readonly notes: readonly string[]; readonly auth: AuthState }> {
+): Promise<{
+  readonly notes: readonly string[];
+  readonly auth: AuthState;
+  readonly view: KeyValueView;
+}> {
   const rows = new MemoryStateStage();
   const notes = await snapshot.stageTo({
     write: async (writes) => {
-      await rows.write(writes.filter(({ key }) => key[0] === TABLE_AUTH));
+      await rows.write(writes.filter(({ key }) => key[0] === TABLE_AUTH || isProgressKey(key)));
       await stage.write(writes);
     },
   });
   const store = new MemoryStateStore();
   store.install(rows, 1);
-  return { notes, auth: storedAuth(store.view()) };
+  const view = store.view();
+  return { notes, auth: storedAuth(view), view };
 }
 
 /** Wraps a snapshot so that restoring it also warns about the tenants that may be half restored. */

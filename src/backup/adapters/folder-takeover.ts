@@ -1,5 +1,3 @@
-import type { SnapshotFileHeader } from "../../api/maintenance/snapshot-file.ts";
-import { etcdClusterId } from "../../api/response-header.ts";
 import { withoutKeptFolder } from "../../utils/kept-backups.ts";
 import { archiveIndexOf } from "../archive/archive-index.ts";
 import { WrongKeysError } from "../archive/encryption-check.ts";
@@ -15,10 +13,11 @@ import { isFolderOf, readableCluster } from "./snapshot-owners.ts";
  */
 export async function harmlessFolder(
   named: SnapshotObject,
-  { clusterId, replacedClusterIds = [] }: SnapshotFileHeader,
+  saved: { readonly clusterId: string; readonly hasReplaced: (clusterId: string) => boolean },
 ): Promise<SnapshotObject> {
+  const { clusterId, hasReplaced } = saved;
   const owner = await otherOwnerOf(named, clusterId);
-  if (owner === null || replacedClusterIds.includes(etcdClusterId(owner))) {
+  if (owner === null || hasReplaced(owner)) {
     return named;
   }
   const whole = withoutKeptFolder(named.key);

@@ -22,6 +22,7 @@ import {
   type SnapshotRequest,
 } from "../../../backup/adapters/member-snapshot.ts";
 import { type BackupNotes, saveBackup } from "../../../backup/adapters/save-backup.ts";
+import { etcdClusterId } from "../../../api/response-header.ts";
 import { harmlessFolder } from "../../../backup/adapters/folder-takeover.ts";
 import { ownersIn } from "../../../backup/adapters/snapshot-owners.ts";
 import { saveAbandoned } from "./abandoned-snapshot.ts";
@@ -123,8 +124,11 @@ async function saveToFolder(
   let aheadMs = 0;
   const { key, saved, noHash } = await saveBackup(named, {
     ...request,
-    folderFor: async (header) => {
-      folder = context.command.flags.has("take-over") ? named : await harmlessFolder(named, header);
+    folderFor: async ({ clusterId, replacedClusterIds = [] }) => {
+      const hasReplaced = (id: string): boolean => replacedClusterIds.includes(etcdClusterId(id));
+      if (!context.command.flags.has("take-over")) {
+        folder = await harmlessFolder(named, { clusterId, hasReplaced });
+      }
       return folder;
     },
     timeAt: async (member) => {
