@@ -187,9 +187,8 @@ it.each([
 
   await errorOf(ensure(world));
 
-  const job = jobOf(world);
-  expect(job.args.filter((one) => /^--(raise|bump)-/.test(one))).toEqual(args);
-  expect(JSON.stringify(job).includes("RAFTCTL_KEEP_REVISION")).toBe(args.length === 0);
+  expect(jobOf(world).args.filter((one) => /^--(raise|bump)-/.test(one))).toEqual(args);
+  expect(JSON.stringify(jobsIn(world)).includes("RAFTCTL_KEEP_REVISION")).toBe(args.length === 0);
 });
 
 it("passes the timeline on to the Job", async () => {
