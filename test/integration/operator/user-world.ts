@@ -272,6 +272,8 @@ export class UserWorld {
             this.userListings += 1;
             return new UserAdminClient().listUsers(this.#target(), PATIENT);
           },
+          readUser: (_target, name) =>
+            new UserAdminClient().readUser(this.#target(), name, PATIENT),
         },
         raftUsers: () => raftUsers && watched,
       },
