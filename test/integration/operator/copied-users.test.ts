@@ -155,3 +155,18 @@ describe("the password in the Secret is the newer one", () => {
     expect(await standby.change(path, CHOSEN)).toBe("Ready");
   });
 });
+
+it("never opens a suspended tenant that the standby only creates after the promotion", async () => {
+  const { standby } = await startSites();
+  const tenants = [{ namespace: "default", name: "late", suspend: true }];
+  standby.server.change("raftclusters", "demo", { spec: { auth: { tenants } } });
+  const trusted = node.secrets["demo-tls"]?.["ca.crt"] ?? "";
+  const client = standby.client({ "ca.crt": trusted, username: "default/late", password: "first" });
+  const results: string[] = [];
+  standby.aroundPut = async () => void results.push(await client.put("a"));
+
+  expect(await standby.create("default/late", CHOSEN)).toBe("Suspended");
+
+  expect(results).not.toContain("OK");
+  expect(results.at(-1)).toContain("has suspended this tenant");
+});

@@ -57,7 +57,7 @@ it("leaves nothing behind of a suspension that ends before or after the promotio
   expect(await put("ann")).toBe("OK");
 });
 
-it("lets a request be repeated after its suspensions, but not after a mirror's entry", async () => {
+it("lets a request be repeated after its suspensions, but not after an entry of the mirror", async () => {
   const { root, put } = await startStandby(["ann"]);
   // The last copied revision is incomplete, so only the last entry of this request is refused.
   const changes = [{ kv: { key: Buffer.from("k"), modRevision: 5 } }];

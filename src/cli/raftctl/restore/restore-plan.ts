@@ -57,7 +57,7 @@ function accessRows({ access, report }: RestoreStatus): readonly Row[] {
     return [
       ["Access", `the present users and fences were NOT checked: ${why}`],
       ["", "users without a RaftUser get the passwords and roles of the backup again"],
-      ["", "a tenant that has moved away since the backup is opened again, beside its new cluster"],
+      ["", "a tenant that has moved away is fenced again if its RaftUser has a status.fence"],
     ];
   }
   const { podName: pod, differences = [] } = access;
