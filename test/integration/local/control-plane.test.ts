@@ -83,11 +83,16 @@ it.skipIf(!existsSync(PROGRAM))(
     // The new cluster gets the old one's address and certificates, as it would on Kubernetes.
     await create(server, "unsaved");
     await expectShown(plane, ["kept", "new", "twice", "unsaved"]);
-    const certificates = join(raftctl.root, "certificates");
-    await cp(join(folder, "tls"), certificates, { recursive: true });
+    const copyCertificates = async (from: string, to: string): Promise<void> => {
+      for (const name of ["authority", "tls"]) {
+        await cp(join(from, name), join(to, name), { recursive: true, verbatimSymlinks: true });
+      }
+    };
+    const retained = join(raftctl.root, "retained");
+    await copyCertificates(folder, retained);
     await raftctl.succeed("local", "delete", "it", "--data", "--yes");
     await raftctl.succeed("snapshot", "restore", backup, "it");
-    await cp(certificates, join(folder, "tls"), { recursive: true });
+    await copyCertificates(retained, folder);
     const samePort = { RAFTCTL_CLIENT_PORT: endpoint.split(":")[1] ?? "" };
     const started = await raftctl.start([...up, "--timeout=600"], samePort).finished;
     expect(started).toMatchObject({ code: 0 });
