@@ -85,7 +85,7 @@ it.skipIf(!existsSync(PROGRAM))(
     await expectShown(plane, ["kept", "new", "twice", "unsaved"]);
     const copyCertificates = async (from: string, to: string): Promise<void> => {
       for (const name of ["authority", "tls"]) {
-        await cp(join(from, name), join(to, name), { recursive: true, verbatimSymlinks: true });
+        await cp(join(from, name), join(to, name), { recursive: true, dereference: true });
       }
     };
     const retained = join(raftctl.root, "retained");
