@@ -1,4 +1,4 @@
-/** Finds out whether a promotion would lock out clients that the mirror's source admits. */
+/** Finds out whether a promotion would admit other clients than the mirror's source does. */
 import { WHOLE_KEYSPACE } from "../model/keyspaces.ts";
 import { AUTH_MODES } from "../state-machine/kv/commands/auth-change.ts";
 import { noteOf } from "./plans.ts";
@@ -16,6 +16,12 @@ export interface StricterSetting {
 export function isStricterMode(one: string, other: string): boolean {
   const rank = (mode: string): number => AUTH_MODES.findIndex((known) => known === mode);
   return rank(one) > rank(other);
+}
+
+/** Returns true if anybody could use the keys at the target, but needs a login at the source. */
+export function isWeakerTarget({ facts }: FoundMirror): boolean {
+  const requiresLogin = noteOf(facts)?.requiresLogin === true;
+  return requiresLogin && facts.space === WHOLE_KEYSPACE && facts.authMode !== "Require";
 }
 
 /**

@@ -109,7 +109,7 @@ describe("a mirror of a RaftCluster", () => {
     await root.compact(position, { physical: true });
 
     await (await next.mirror(...args)).shows({ reason: "Following", position });
-    await next.promote("--clients-stopped");
+    await next.promote("--clients-stopped", "--accept-weaker-target");
     expect(await next.shared.root.list()).toEqual(await root.list());
   });
 

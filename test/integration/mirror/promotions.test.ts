@@ -129,7 +129,7 @@ describe.skipIf(program === "")("a mirror of an etcd and its promotion (needs et
     }
   });
 
-  it("warns if only the source requires a login", async () => {
+  it("is refused if only the source requires a login, unless that is accepted", async () => {
     const { endpoint, client, target } = await setup();
     const auth = (method: string, request: { finish(): Uint8Array }) =>
       client.exchange(`etcdserverpb.Auth/${method}`, request.finish());
@@ -138,12 +138,14 @@ describe.skipIf(program === "")("a mirror of an etcd and its promotion (needs et
     await auth("AuthEnable", pb.AuthEnableRequest.encode({}));
     await following(target, endpoint, "--from-login=root:secret");
 
-    const { stdout, stderr } = await target.run("promote", "--dry-run", "--json");
-    expect(stderr).toContain("WARNING: The source requires a login");
-    expect(JSON.parse(stdout)).toMatchObject({
-      outcome: "checked",
-      warnings: [expect.any(String)],
-    });
+    for (const option of ["--dry-run", "--yes"]) {
+      const { code, stdout } = await target.run("promote", option);
+      expect(code).toBe(1);
+      expect(stdout).toMatch(
+        /the source requires a login.*run: .* promote .*--accept-weaker-target\n/,
+      );
+    }
+    await target.promote("--accept-weaker-target");
   });
 
   fullOnly?.it("keeps a lease at the target while its client renews it at etcd", async () => {

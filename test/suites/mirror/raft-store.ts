@@ -106,7 +106,10 @@ export class RaftStore implements Store {
   }
 
   async liftFence(): Promise<void> {
-    await runRaftctl(["reopen", "--yes", ...this.#connection(this.addresses)], this.#raftctl);
+    await runRaftctl(
+      ["reopen", "--keep-revision", "--yes", ...this.#connection(this.addresses)],
+      this.#raftctl,
+    );
   }
 
   #connection(addresses: readonly string[]): readonly string[] {

@@ -75,15 +75,17 @@ export async function promoteUnderWrites(
     readonly mirror: RunningMirror;
     /** Writers that are already running at the source. */
     readonly writers?: readonly LedgerWriter[];
+    /** Further options for `promote`. */
+    readonly args?: readonly string[];
   },
 ): Promise<void> {
-  const { source, target, mirror, writers = [] } = parts;
+  const { source, target, mirror, writers = [], args = [] } = parts;
   await mirror.catchUp();
   const startedMs = Date.now();
   const atSource = [...writers, writeTo(scene, source, "source")];
   const atTarget = writeTo(scene, target, "target");
   await Promise.all(atSource.map((writer) => writer.untilMore()));
-  const { fencedMs } = await mirror.promote();
+  const { fencedMs } = await mirror.promote(...args);
   const writes = await checkHandover(target.client, { atSource, atTarget });
   await checkEqual(source.client, target.client);
   await mirror.until({ reason: "Promoted" });

@@ -28,7 +28,7 @@ import {
 } from "../../../mirror/requests.ts";
 import type { KeyspaceWriterDependencies } from "../../../mirror/keyspace-writer.ts";
 import { forked } from "../../../mirror/forks.ts";
-import { stricterSettings } from "../../../mirror/stricter-target.ts";
+import { isWeakerTarget, stricterSettings } from "../../../mirror/stricter-target.ts";
 import { tenantGatesIn } from "../../../mirror/tenant-gates.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -42,6 +42,7 @@ import { onAbort } from "../../../utils/on-abort.ts";
 import { hasReadSource, MIRROR_ALIVE_MS, observeMirror } from "./failover.ts";
 import { withNamedTarget } from "./named-mirror.ts";
 import {
+  type Caller,
   closedTenantLines,
   foreignTenantLines,
   incompleteCopy,
@@ -51,6 +52,7 @@ import {
   promotedBefore,
   sourceIsThere,
   targetIsStricter,
+  targetIsWeaker,
   undoCommand,
   suspendedTenantLines,
   warningsOf,
@@ -69,6 +71,7 @@ const EXCLUSIVE = [
   ["cancel", "source-is-gone"],
   ["cancel", "dry-run"],
   ["cancel", "accept-stricter-target"],
+  ["cancel", "accept-weaker-target"],
 ] as const;
 
 /** Runs `raftctl promote`, which makes a mirror's target the copy that serves the clients. */
@@ -82,17 +85,21 @@ export async function promote(given: CommandContext): Promise<ExitCode> {
     throw usage("--accept-data-loss can only be used with --source-is-gone");
   }
   const context = await withNamedTarget(given);
-  return await withKeyspace(context, (keyspace) => new PromoteCommand(context, keyspace).run());
+  return await withKeyspace(context, (keyspace) =>
+    new PromoteCommand(context, keyspace, given).run(),
+  );
 }
 
 class PromoteCommand {
   readonly #context: CommandContext;
+  readonly #caller: Caller;
   readonly #writing: KeyspaceWriterDependencies;
   readonly #keyspace: GrpcStore;
   readonly #warnings: string[] = [];
 
-  constructor(context: CommandContext, keyspace: GrpcStore) {
+  constructor(context: CommandContext, keyspace: GrpcStore, caller: Caller) {
     this.#context = context;
+    this.#caller = caller;
     this.#keyspace = keyspace;
     this.#writing = { port: keyspace, clock: WALL_CLOCK, signal: keyspace.link.signal };
   }
@@ -140,7 +147,8 @@ class PromoteCommand {
     const { command, invocation, signal, terminal } = this.#context;
     const isFenced = !command.flags.has("clients-stopped");
     const isDryRun = command.flags.has("dry-run");
-    const reason = whyNotRequest(found, isFenced) ?? this.#whyLockedOut(found, { isFinal: false });
+    const reason =
+      whyNotRequest(found, isFenced) ?? this.#whyOtherAccess(found, { isFinal: false });
     if (reason !== null) {
       return this.#report(found, "refused", reason);
     }
@@ -176,8 +184,8 @@ class PromoteCommand {
     const isPending = ({ plan }: FoundMirror): boolean =>
       "request" in plan.stage && plan.stage.request.id === request.id;
     // The mirror learns only during the request whether an etcd logs clients in by certificates.
-    const lockoutAfterComparison = (now: FoundMirror): string | null =>
-      hasCompared(now, request) ? this.#whyLockedOut(now, { isFinal: true }) : null;
+    const refusalAfterComparison = (now: FoundMirror): string | null =>
+      hasCompared(now, request) ? this.#whyOtherAccess(now, { isFinal: true }) : null;
     try {
       await requestPromotion(found, request, this.#writing);
     } catch (error) {
@@ -189,7 +197,7 @@ class PromoteCommand {
     }
     const ended = await this.#await(async (now) => {
       this.#warn(now);
-      if (lockoutAfterComparison(now) !== null) {
+      if (refusalAfterComparison(now) !== null) {
         return true;
       }
       await this.#confirmIfAsked(now, request);
@@ -207,9 +215,9 @@ class PromoteCommand {
       );
     }
     await this.#awaitLift(last);
-    const lockout = ended === null ? null : lockoutAfterComparison(ended);
-    if (lockout !== null) {
-      return this.#report(last, "refused", lockout);
+    const refusal = ended === null ? null : refusalAfterComparison(ended);
+    if (refusal !== null) {
+      return this.#report(last, "refused", refusal);
     }
     const outcome: Outcome | null =
       stage.kind === "mirroring" && stage.outcome?.requestId === request.id ? stage.outcome : null;
@@ -305,14 +313,14 @@ class PromoteCommand {
     }
     const shown = await this.#failoverOf(found);
     if (readsSource && !acceptsLoss) {
-      return this.#report(found, "refused", sourceIsThere(found));
+      return this.#report(found, "refused", sourceIsThere(found, this.#caller));
     }
     if (shown === null) {
       return this.#report(found, "refused", incompleteCopy(found, invocation));
     }
-    const lockout = this.#whyLockedOut(found, { isFinal: true });
-    if (lockout !== null) {
-      return this.#report(found, "refused", lockout);
+    const refusal = this.#whyOtherAccess(found, { isFinal: true });
+    if (refusal !== null) {
+      return this.#report(found, "refused", refusal);
     }
     this.#warn(found);
     const gates = await this.#tenantGates(found);
@@ -363,7 +371,7 @@ class PromoteCommand {
         return this.#promoted(latest);
       }
       if (!acceptsLoss && hasReadSource(found, latest)) {
-        return this.#report(latest, "refused", sourceIsThere(latest));
+        return this.#report(latest, "refused", sourceIsThere(latest, this.#caller));
       }
       const failover = await this.#failoverOf(latest);
       if (failover === null) {
@@ -381,11 +389,15 @@ class PromoteCommand {
     }
   }
 
-  #whyLockedOut(found: FoundMirror, stage: { readonly isFinal: boolean }): string | null {
+  #whyOtherAccess(found: FoundMirror, stage: { readonly isFinal: boolean }): string | null {
+    const { flags } = this.#context.command;
+    if (isWeakerTarget(found) && !flags.has("accept-weaker-target")) {
+      return targetIsWeaker(found, this.#caller);
+    }
     const settings = stricterSettings(found, stage);
-    return settings.length === 0 || this.#context.command.flags.has("accept-stricter-target")
+    return settings.length === 0 || flags.has("accept-stricter-target")
       ? null
-      : targetIsStricter(settings);
+      : targetIsStricter(settings, this.#caller);
   }
 
   async #tenantGates({ facts }: FoundMirror): Promise<ReturnType<typeof tenantGatesIn>> {

@@ -7,7 +7,12 @@ import type { FoundMirror } from "../../../mirror/requests.ts";
 import type { StricterSetting } from "../../../mirror/stricter-target.ts";
 import { type Gate, WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
 import { closureText } from "../connect/closure-text.ts";
+import type { CommandContext } from "../shell/context.ts";
 import { quoteWord } from "../shell/invocation.ts";
+import { runAmended } from "../shell/refusal.ts";
+
+/** The command as its user has typed it. */
+export type Caller = Pick<CommandContext, "invocation" | "command">;
 
 export function previewOf(
   { plan, facts }: FoundMirror,
@@ -44,18 +49,15 @@ export function warningsOf({ facts }: FoundMirror): readonly string[] {
   if (lasting.length > 0) {
     return [`Even after the promotion, ${closureText(lasting, facts.space)}.`];
   }
-  if (facts.space !== WHOLE_KEYSPACE) {
-    return [];
-  }
-  const { requiresLogin = false, sourceAccess } = noteOf(facts) ?? {};
-  return [
-    requiresLogin &&
-      facts.authMode !== "Require" &&
-      `The source requires a login, but the target's authentication mode is ${facts.authMode}, so clients can read and write all keys without one. Create the users, and set spec.auth.mode to Require.`,
+  const isInDoubt =
+    facts.space === WHOLE_KEYSPACE &&
     facts.clientTls === "Require" &&
-      sourceAccess?.clientTls === undefined &&
-      "The target requires TLS, and the mirror cannot tell whether the source does. If clients use plaintext, set spec.tls.client.mode of the target to Allow.",
-  ].filter((warning) => warning !== false);
+    noteOf(facts)?.sourceAccess?.clientTls === undefined;
+  return isInDoubt
+    ? [
+        "The target requires TLS, and the mirror cannot tell whether the source does. If clients use plaintext, set spec.tls.client.mode of the target to Allow.",
+      ]
+    : [];
 }
 
 /** Returns the command that lifts the fence of a promotion whose target has never opened. */
@@ -85,19 +87,26 @@ function fenceNotes(plan: MirrorPlan, invocation: string): readonly string[] {
   ];
 }
 
-export function sourceIsThere({ facts }: FoundMirror): string {
+export function sourceIsThere({ facts }: FoundMirror, caller: Caller): string {
   const { phase = "Pending", detail = "" } = noteOf(facts) ?? {};
-  return `the mirror still reaches the source (${phase}: ${detail}). Once it is Following, promote it without --source-is-gone, which loses nothing. To see what a failover would lose instead, add --accept-data-loss --dry-run`;
+  const insisting = runAmended(caller, { options: { "accept-data-loss": true } });
+  return `the mirror still reaches the source (${phase}: ${detail}). Once it is Following, promote it without --source-is-gone, which loses nothing. To fail over anyway, or with --dry-run to see the loss, ${insisting}`;
 }
 
-export function targetIsStricter(settings: readonly StricterSetting[]): string {
+export function targetIsWeaker({ facts }: FoundMirror, caller: Caller): string {
+  const insisting = runAmended(caller, { options: { "accept-weaker-target": true } });
+  return `the source requires a login, but the target's authentication mode is ${facts.authMode}, so anybody could read and write all keys there. Create the users, and set spec.auth.mode to Require. If the target is meant to be open, ${insisting}`;
+}
+
+export function targetIsStricter(settings: readonly StricterSetting[], caller: Caller): string {
+  const insisting = runAmended(caller, { options: { "accept-stricter-target": true } });
   const differences = settings.map(
     ({ field, atTarget, atSource }) =>
       `${field} is ${atTarget} at the target, but ${atSource === null ? "the mirror has seen no need for a login" : atSource} at the source`,
   );
   // YAML reads an unquoted Off as false.
   const changes = settings.map(({ field, atSource }) => `${field} to "${atSource ?? "Off"}"`);
-  return `the target is stricter than the source, and may lock out its clients: ${differences.join("; ")}. Either set ${changes.join(" and ")} in the target's RaftCluster, or give every client what the target requires, and add --accept-stricter-target`;
+  return `the target is stricter than the source, and may lock out its clients: ${differences.join("; ")}. Either set ${changes.join(" and ")} in the target's RaftCluster, or give every client what the target requires, and ${insisting}`;
 }
 
 export function incompleteCopy({ facts }: FoundMirror, invocation: string): string {

@@ -12,6 +12,8 @@ import { StateMachineError } from "../../errors.ts";
  * - META, key `1, "compaction"`: the compacted revision, and how far its rows are removed. Written
  *   by compactions and sweeps.
  * - META, key `1, "lease"`: the number of the last lease. Written by each batch with a grant.
+ * - META, key `1, "ancestors"`: the clusters from whose backups the state comes. Written by a
+ *   restore.
  * - META, key `1, "copy/", keyspace`: the progress of a copy into a closed keyspace.
  * - LATEST, key `2, key`: the current record of the key. Written by a put, deleted by a delete.
  * - HISTORY, key `3, escaped key, until`: the record that was valid before revision `until`.

@@ -11,6 +11,8 @@ import type { Scene } from "../scene.ts";
 import { promoteUnderWrites } from "../writers.ts";
 
 const PASSWORD = "pass:word";
+/** The targets of these scenarios need no login. */
+const OPEN_TARGET = ["--accept-weaker-target"];
 
 /** The Secret is corrected step by step, while the mirror keeps running. */
 export async function clientCertificates(scene: Scene, version?: string): Promise<void> {
@@ -22,7 +24,7 @@ export async function clientCertificates(scene: Scene, version?: string): Promis
   await writeFiles(secret, (await certificates.issueTo("stranger")).files);
   await mirror.until({ reason: "SourceRefused" });
   await writeFiles(secret, files);
-  await promoteUnderWrites(scene, { source, target, mirror });
+  await promoteUnderWrites(scene, { source, target, mirror, args: OPEN_TARGET });
 }
 
 export async function password(scene: Scene, version?: string): Promise<void> {
@@ -40,7 +42,7 @@ export async function password(scene: Scene, version?: string): Promise<void> {
   const client = new UserClient(etcd.client.address, login);
   scene.defer(() => client.close());
   const source = { addresses: etcd.addresses, login, client };
-  await promoteUnderWrites(scene, { source, target, mirror });
+  await promoteUnderWrites(scene, { source, target, mirror, args: OPEN_TARGET });
 
   // A new process must be able to log in to the fenced source, or it could not guard the fence.
   await mirror.kill();
