@@ -152,6 +152,7 @@ export const FULL_ONLY: readonly string[] = [
   "test/integration/local/snapshot-s3.test.ts",
   "test/integration/local/users.test.ts",
   "test/integration/member/observed-machine.test.ts",
+  "test/integration/mirror/failovers.test.ts",
   "test/integration/mirror/history.test.ts",
   "test/integration/mirror/promotions.test.ts",
   "test/integration/mirror/saved-standby.test.ts",
