@@ -314,10 +314,7 @@ export class NodeProcess implements ProcessControl {
       checkSchedule: (schedule) => this.#integrity.setSchedule(schedule),
       replacedClusterId: (clusterId) => this.#noteReplaced(clusterId),
       admittedClusterId: (clusterId) => this.#admitClientsOf(clusterId),
-      admission: async (admission) => {
-        await this.#bar.follow(admission);
-        void this.#followMembership();
-      },
+      admission: (told) => this.#bar.follow(told).then(() => void this.#followMembership()),
     });
   }
 
@@ -782,8 +779,7 @@ export class NodeProcess implements ProcessControl {
     await this.#integrity.close();
     await this.#assigned?.close();
     await this.#dependencies.abandoned.settled();
-    await this.#settings.close();
-    await this.#bar.close();
+    await Promise.all([this.#settings.close(), this.#bar.close()]);
     await this.#storage.close();
     await this.#ports.close();
   }

@@ -16,7 +16,7 @@ const DEADLINE_MS = 2000;
 const ASKED_MAX = 20;
 
 export interface UndeclaredUsersDependencies {
-  readonly users: Pick<UserAdminClient, "listUsers"> & Partial<Pick<UserAdminClient, "readUser">>;
+  readonly users: Pick<UserAdminClient, "listUsers" | "readUser">;
   /**
    * Returns all RaftUsers, reduced to their names, their cluster and their readiness, or null while
    * the watch on them is incomplete.
@@ -59,7 +59,7 @@ export async function findUndeclaredUsers(
     const found = undeclared(names, metadata, [...before, ...(raftUsers() ?? [])]);
     return await Promise.all(
       found.map(async (name, at) => {
-        const stored = at < ASKED_MAX ? await users.readUser?.(leader.target, name, options) : null;
+        const stored = at < ASKED_MAX ? await users.readUser(leader.target, name, options) : null;
         return { name, ...(stored && { isLocked: stored.isLocked === true }) };
       }),
     );

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { freePort } from "../../support/free-port.ts";
+import { LocalStore } from "../../../src/operator/local-host/local-store.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const UP = ["local", "up", "--detach", "--yes", "--timeout=600"];
@@ -46,12 +46,13 @@ async function restore(
   const copy = await RaftctlProcess.create(spec);
   // The users stay open on the volume, as after a Job of 0.7.0.
   await copy.succeed("snapshot", "restore", file, "it", "--users-from-backup");
-  const port = await freePort();
-  const up = copy.start([...UP, "-f", copy.manifest], { RAFTCTL_CLIENT_PORT: String(port) });
+  const store = new LocalStore({ folder: join(copy.root, "default/it") });
+  const up = copy.start([...UP, "-f", copy.manifest]);
   const answers: (string | null)[] = [];
   for (let isUp = false; !isUp; ) {
     isUp = await Promise.race([up.finished.then(() => true), sleep(5, false)]);
-    answers.push(...(await ask(`127.0.0.1:${port}`)));
+    const port = (await store.read()).ports[0]?.client;
+    answers.push(...(port === undefined ? [] : await ask(`127.0.0.1:${port}`)));
   }
   expect(await up.finished).toMatchObject({ code: 0 });
   return { copy, answers: answers.filter((answer) => answer !== null) };
