@@ -65,6 +65,10 @@ describe("a mirror between tenants", () => {
       const move = await follow(life, b, a);
       move.killPod();
       await owner.restoreInPlace(life, b);
+      await life.world.eventually("the clients were admitted", async () => {
+        await life.reconcile();
+        return b.site.servesClients;
+      });
       await giveAway(life, b);
       await life.settle();
       await life.world.eventually("it stopped", () => move.message.includes("another tenant"));

@@ -74,3 +74,51 @@ mutants:
           && mayRevoke(reached.facts)
         after: |-
           && mayRevoke(reached.facts) && obstacle.reason !== "NoPassword"
+  - name: restore-reuses-revisions
+    group: tenants
+    rule: "a restored cluster continues above every revision that a client can have seen"
+    source: "After lost writes"
+    killedBy: sim
+    profile: tenants
+    edits:
+      - file: src/snapshot-files/later-snapshot.ts
+        before: |-
+          revision > saved.revision ? revision - saved.revision : LOST_REVISIONS;
+        after: |-
+          revision > saved.revision ? 1 : LOST_REVISIONS;
+  - name: admission-keeps-deleted-users
+    group: tenants
+    rule: "a managed user without a RaftUser is locked before old data serves clients"
+    source: "After lost writes"
+    killedBy: sim
+    profile: tenants
+    edits:
+      - file: src/operator/plan/admission.ts
+        before: |-
+          managed.filter((name) => !vouched.has(name))
+        after: |-
+          managed.filter(() => vouched.size < 0)
+  - name: restore-forgets-the-fence
+    group: tenants
+    rule: "a tenant that has moved away stays closed after a restore"
+    source: "After lost writes"
+    killedBy: sim
+    profile: tenants
+    edits:
+      - file: src/operator/users/tenant-fence.ts
+        before: |-
+          return record === null || isClosed === true ||
+        after: |-
+          return record === null || record.attempt >= 0 || isClosed === true ||
+  - name: leases-outlive-a-loss
+    group: tenants
+    rule: "a lease cannot be renewed once acknowledged writes may be lost"
+    source: "After lost writes"
+    killedBy: sim
+    profile: tenants
+    edits:
+      - file: src/api/lease/reign.ts
+        before: |-
+          return lease !== null && !this.#leases.precedesLoss(lease);
+        after: |-
+          return lease !== null;

@@ -10,8 +10,14 @@ type Violations = Generator<MirrorViolation, void, void>;
 /** These checks hold after every log entry. */
 export function* atAllTimes(place: Place): Violations {
   const { name, model } = place;
+  if (place.site.servesClients && [...model.outdated].some((one) => place.accepts(one))) {
+    yield { check: "present-users", sentence: `old data has revived a password of ${name}` };
+  }
   if (!place.hasUser || !place.isOpen) {
     return;
+  }
+  if (model.lacksFence && place.canLogIn) {
+    yield { check: "fence-stays", sentence: `${name} has moved away, but is open after a restore` };
   }
   if (model.closedFor.length > 0) {
     yield {
@@ -25,10 +31,46 @@ export function* atAllTimes(place: Place): Violations {
       sentence: `${name} reads ${place.content} instead of ${model.tenant?.content}`,
     };
   }
+  yield* revisions(place);
+  yield* leases(place);
+}
+
+/** A client resumes its watch after the revision that it has seen last. */
+function* revisions(place: Place): Violations {
+  const { name, model, site } = place;
+  const now = site.member.cluster.revision;
+  for (const { revision, content } of model.clients!.sightings) {
+    if (now < revision) {
+      yield {
+        check: "revisions-rise",
+        sentence: `${name} is at revision ${now}, but a client has seen ${revision}`,
+      };
+    } else if (revision + 1 >= place.historyFrom && place.contentAt(revision) !== content) {
+      yield {
+        check: "revisions-rise",
+        sentence: `a watch of ${name} resumes after revision ${revision}, which now has ${place.contentAt(revision)} instead of ${content}`,
+      };
+    }
+  }
+}
+
+function* leases(place: Place): Violations {
+  const { leases: held } = place.model.clients!;
+  const renewed = place.renewable([...held.keys()]);
+  for (const [id, isAlive] of held) {
+    if (renewed.includes(id) !== isAlive) {
+      yield isAlive
+        ? { check: "leases-last", sentence: `${place.name} has lost lease ${id} without a loss` }
+        : { check: "leases-end", sentence: `${place.name} still renews lease ${id} after a loss` };
+    }
+  }
 }
 
 /** These checks hold once the operator has settled. */
 export async function ofTenant(place: Place): Promise<readonly MirrorViolation[]> {
+  if (!place.site.servesClients) {
+    return [{ check: "operator-settles", sentence: `${place.site.key.name} admits no clients` }];
+  }
   const { tenants } = await place.site.member.call(MANAGED_USERS.ListUsers, {});
   const listed = tenants.find(({ keyPrefix }) => keyPrefix === place.prefix)?.closedReasons ?? [];
   return [...credentials(place), ...(place.hasUser ? access(place, listed) : [])];
@@ -38,6 +80,9 @@ function* access(place: Place, listed: readonly string[]): Violations {
   const { name, model, site } = place;
   const expected = [...model.tenant!.reasons, ...(model.isSuspended ? ["suspended"] : [])];
   const named = listed.map((reason) => reason.replace(/copying|incomplete/, "copy"));
+  if (model.lacksFence) {
+    yield { check: "fence-stays", sentence: `${name} has moved away, but is never fenced again` };
+  }
   if (model.isSuspended && place.isOpen) {
     yield { check: "owner-rules", sentence: `${name} is open despite its suspension` };
   }

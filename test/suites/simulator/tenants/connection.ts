@@ -1,7 +1,6 @@
 import { asTenant } from "../../../../src/api/auth/named-tenant.ts";
 import { whyNotEnter } from "../../../../src/api/keyspaces/closed-calls.ts";
 import { toKeyspaceFacts } from "../../../../src/api/keyspaces/keyspace-messages.ts";
-import { etcdClusterId } from "../../../../src/api/response-header.ts";
 import { failedCall, OUTAGE_CODES } from "../../../../src/etcd-client/call-failure.ts";
 import { applyToKeyspace } from "../../../../src/etcd-client/keyspace-port.ts";
 import { SPACES } from "../../../../src/gen/methods.ts";
@@ -27,13 +26,18 @@ interface Link extends Pick<Call, "side" | "signal"> {
 
 /** Reaches a tenant by its name through the real service, so it may meet another one, or none. */
 export class TenantConnection extends Connection {
+  override earlierClusterIds: readonly number[] = [];
   readonly #member: Member;
   readonly #tenant: string;
   readonly #link: Link;
 
   constructor(process: SimProcess, { site: { member }, prefix }: Place, link: Link) {
-    const keyspace = new SimKeyspace("tenant", member.cluster, { prefix, secret: 0 });
-    keyspace.earlierClusterIds = member.earlierClusterIds.map(etcdClusterId);
+    const keyspace = new SimKeyspace("tenant", member.cluster, {
+      prefix,
+      get secret() {
+        return member.auth.tenants.get(prefix)?.secret ?? 0;
+      },
+    });
     super(process, keyspace, link);
     this.#member = member;
     this.#tenant = prefix;
@@ -42,12 +46,12 @@ export class TenantConnection extends Connection {
 
   override async describe(): Promise<KeyspaceFacts> {
     const request = { tenant: this.#tenant };
-    return toKeyspaceFacts(
-      await this.#serve("inspect", () => {
-        this.#link.onDescribed?.();
-        return this.#member.serve(SPACES.Describe, request);
-      }),
-    );
+    const described = await this.#serve("inspect", () => {
+      this.#link.onDescribed?.();
+      return this.#member.serve(SPACES.Describe, request);
+    });
+    this.earlierClusterIds = described.earlierClusterIds;
+    return toKeyspaceFacts(described);
   }
 
   override async apply(command: KeyspaceCommand): Promise<number | null> {
@@ -65,7 +69,10 @@ export class TenantConnection extends Connection {
     const accepted = side === "Source" ? "fenced" : "target";
     const header = (name: string) => (name === CLOSED_KEYSPACE_HEADER ? accepted : null);
     return await this.call("read", () => {
-      const { auth } = this.#member;
+      const { auth, isBarred } = this.#member;
+      if (isBarred) {
+        throw new MirrorProblem(`${side}Unreachable`, "the client port is closed");
+      }
       const caller = asTenant(CLUSTER, this.#tenant, auth);
       if (caller instanceof RpcError) {
         throw new MirrorProblem(`${side}Refused`, caller.message);

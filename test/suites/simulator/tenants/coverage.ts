@@ -47,6 +47,12 @@ export const REQUIRED: readonly string[] = [
   ...new Set([OF_PLACES, OF_MOVES, EXCEPTIONS].flatMap((table) => Object.keys(table))),
   ...PROGRAMS.map((name) => `interrupted ${name}`),
   "a promoted standby",
+  "a promotion while the operator is stopped",
+  "a restore into a new cluster",
+  "a restore that keeps the revision",
+  "a resource that is created again",
+  "old data while the operator is stopped",
+  "a fence that the operator has raised again",
   "a standby with a revoked password",
 ];
 

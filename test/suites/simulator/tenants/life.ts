@@ -2,7 +2,6 @@ import type { MirrorViolation } from "../mirror/world.ts";
 import type { Backup } from "./backup.ts";
 import { atAllTimes, ofMove, ofTenant } from "./checks.ts";
 import { situationsOf } from "./coverage.ts";
-import type { Member } from "./member.ts";
 import type { Move } from "./move.ts";
 import { Operator } from "./operator.ts";
 import { Place } from "./place.ts";
@@ -22,6 +21,7 @@ export class Life {
   readonly moves: Set<Move> = new Set();
   readonly backups: Backup[] = [];
   readonly operators: Map<Site, Operator> = new Map();
+  readonly #declaredAtStart = new Map<Place, string>();
 
   static async create(world: TenantWorld): Promise<Life> {
     const life = new Life(world);
@@ -40,18 +40,58 @@ export class Life {
 
   async addSite(name: string): Promise<Site> {
     const site = await Site.create(this.world, name);
-    const onIssued = (user: string, password: string): void =>
-      this.placesAt(site)
-        .find(({ key }) => key.name === user)
-        ?.model.issued(password);
-    this.operators.set(site, new Operator(this.world, site, onIssued));
-    this.install(site, site.member);
+    const operator = new Operator(this.world, site, {
+      issued: (user, password) =>
+        this.placesAt(site)
+          .find(({ key }) => key.name === user)
+          ?.model.issued(password),
+      fenced: (prefix) => this.#fencedAgain(this.places.find((one) => one.prefix === prefix)!),
+    });
+    site.onAdmitted = () => this.#admitted(site);
+    this.operators.set(site, operator);
+    this.#follow(site);
     return site;
   }
 
-  install(site: Site, member: Member): void {
-    site.member = member;
-    member.afterEntry = () => this.observe(site);
+  /** The site's member is about to start from a backup, or from a deleted resource's volume. */
+  startFromOldData(site: Site): void {
+    for (const place of this.placesAt(site)) {
+      place.model.startedFromOldData();
+      this.#declaredAtStart.set(place, declarationOf(place));
+    }
+    if (!this.hasOperator(site)) {
+      this.world.covered.add("old data while the operator is stopped");
+    }
+    this.#follow(site);
+  }
+
+  hasOperator(site: Site): boolean {
+    return this.operators.get(site)?.isStopped === false;
+  }
+
+  #admitted(site: Site): void {
+    this.world.note(`${site.key.name} admits its clients`);
+    for (const place of this.placesAt(site)) {
+      place.model.admitted(place);
+      const password = place.resources?.secret?.texts["password"];
+      const isDue = place.isDeclared && this.#declaredAtStart.get(place) === declarationOf(place);
+      const isInForce = password === undefined || place.accepts(password);
+      const isDeleted = place.resources?.user.metadata.deletionTimestamp !== undefined;
+      const sentence = `${site.key.name} serves before the password of ${place.name} is in force`;
+      this.world.expect(!isDue || isDeleted || isInForce, "present-users", sentence);
+    }
+    this.observe(site);
+  }
+
+  #fencedAgain({ name, model }: Place): void {
+    const sentence = `the operator has fenced ${name}, which has not moved away`;
+    this.world.expect(model.mayBeFencedAgain, "own-fence", sentence);
+    this.world.covered.add("a fence that the operator has raised again");
+    model.set("fenced", true);
+  }
+
+  #follow(site: Site): void {
+    site.member.afterEntry = () => this.observe(site);
     this.observe(site);
   }
 
@@ -71,14 +111,20 @@ export class Life {
         model.deleted();
       }
       this.#report([...atAllTimes(place)]);
+      if (place.hasUser && place.isOpen) {
+        const { revision } = site.member.cluster;
+        model.clients!.sightings = [{ revision, content: place.content }];
+      }
     }
   }
 
   async reconcile(): Promise<void> {
-    for (const { site, hasUser, resources } of this.places) {
+    for (const { site, hasUser, resources, model } of this.places) {
       // A RaftUser that is applied after a promotion may be as old as one from before it.
-      if (site.wasStandby && hasUser && resources && !resources.user.status?.credentials) {
-        resources.isStale ||= resources.user.spec.authentication.passwordSecretName !== undefined;
+      const isChosen = resources?.user.spec.authentication.passwordSecretName !== undefined;
+      if (site.wasStandby && hasUser && isChosen && !resources.user.status?.credentials) {
+        resources.isStale = true;
+        model.missedRevocation();
       }
     }
     for (const operator of this.operators.values()) {
@@ -94,7 +140,7 @@ export class Life {
     }
   }
 
-  /** Lets the operators and mirrors work without interruptions, until all checks hold. */
+  /** Lets the mirrors and the running operators work undisturbed, until all checks hold. */
   async settle(): Promise<void> {
     const { world } = this;
     const wasCalm = world.isCalm;
@@ -111,23 +157,40 @@ export class Life {
       violations = await this.#round();
     }
     this.#report(violations);
-    for (const place of this.places) {
-      place.model.isSuspensionDue ||= place.model.isSuspended && place.hasUser;
+    for (const { model, hasUser, resources } of this.#managedPlaces) {
+      model.isSuspensionDue ||= model.isSuspended && hasUser;
+      model.settled({ hasResource: resources !== undefined });
     }
-    for (const situation of situationsOf(this.places, this.moves)) {
+    for (const situation of situationsOf(this.#managedPlaces, this.#connectedMoves)) {
       world.covered.add(situation);
     }
     world.isCalm = wasCalm;
   }
 
+  get #managedPlaces(): readonly Place[] {
+    return this.places.filter(({ site }) => this.hasOperator(site) && site.stage !== "deleted");
+  }
+
+  get #connectedMoves(): readonly Move[] {
+    return [...this.moves].filter(
+      ({ source, target }) => source.site.servesClients && target.site.servesClients,
+    );
+  }
+
   async #round(): Promise<readonly MirrorViolation[]> {
     await this.reconcile();
     await this.world.time.sleep(ROUND_MS);
-    const ofTenants = await Promise.all(this.places.map(ofTenant));
-    return [...ofTenants.flat(), ...[...this.moves].flatMap((move) => [...ofMove(move)])];
+    const ofTenants = await Promise.all(this.#managedPlaces.map(ofTenant));
+    return [...ofTenants.flat(), ...this.#connectedMoves.flatMap((move) => [...ofMove(move)])];
   }
 
   #report([first]: readonly MirrorViolation[]): void {
     this.world.violation ??= first ?? null;
   }
+}
+
+/** Returns a text that changes whenever the team asks for other credentials. */
+function declarationOf({ resources }: Place): string {
+  const { user, chosenPassword, secret } = resources ?? {};
+  return [user?.metadata.uid, user?.metadata.generation, chosenPassword, secret === null].join();
 }

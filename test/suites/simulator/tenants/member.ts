@@ -4,6 +4,7 @@ import { registration as spaces } from "../../../../src/api/services/keyspaces-s
 import { createManagedUsersService } from "../../../../src/api/services/managed-users-service.ts";
 import { MetricsIds } from "../../../../src/api/tenants/metrics-ids.ts";
 import { callFailed } from "../../../../src/etcd-client/call-failure.ts";
+import { SPACES } from "../../../../src/gen/methods.ts";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";
 import type { ClientMethod } from "../../../../src/grpc/unary-client.ts";
@@ -35,11 +36,14 @@ export class Member {
   readonly cluster: SimCluster;
   /** This is called after each entry that a service has had applied. */
   afterEntry: () => void = () => undefined;
+  /** True while the client port is closed, until the operator admits the clients. */
+  isBarred = false;
   readonly #world: TenantWorld;
   readonly #services: readonly RpcService[];
+  #lastEntry: Promise<unknown> = Promise.resolve();
   #call: { entries: number; readonly onEffect?: (() => void) | undefined } = { entries: 0 };
 
-  constructor(world: TenantWorld, restored?: { volume: KvDriver; replaces: Member }) {
+  constructor(world: TenantWorld, restored?: { volume: KvDriver; replaces?: Member }) {
     const clusterId = world.unique("cluster");
     const { volume, replaces } = restored ?? {};
     const earlierClusterIds = replaces ? [...replaces.earlierClusterIds, replaces.clusterId] : [];
@@ -57,7 +61,12 @@ export class Member {
         status,
         position: status,
         read: async () => kv.index,
-        propose: async (data) => ({ result: await this.#apply(data), index: kv.index, term: 1 }),
+        propose: async (data) => {
+          // A call may propose several entries at once.
+          const applied = this.#lastEntry.then(() => this.#apply(data));
+          this.#lastEntry = Promise.allSettled([applied]);
+          return { result: await applied, index: kv.index, term: 1 };
+        },
       },
     });
     const tls = { policy: { client: "Allow", clientCertificates: "None" } };
@@ -95,7 +104,7 @@ export class Member {
     const bytes = method.request.encode(request).finish();
     this.#call = { entries: 0, onEffect };
     try {
-      if (this.cluster.downUntilMs > 0) {
+      if (this.cluster.downUntilMs > 0 || (this.isBarred && service.name === SPACES.name)) {
         throw new RpcError(RPC_CODE.UNAVAILABLE, "the member has stopped");
       }
       return method.response.decode(await callUnary(service, method.name, bytes, CONTEXT));

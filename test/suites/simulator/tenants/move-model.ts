@@ -1,3 +1,4 @@
+import { Clients } from "./clients.ts";
 import { type Identity, MIXED, type TenantModel } from "./model.ts";
 
 /** What the manual says about one mirror between two tenants. Methods return a fault, or null. */
@@ -95,6 +96,15 @@ export class MoveModel {
     this.#promotedAtMs = atMs;
     this.#target.tenant!.filledBy = { mirror: this.#name, atMs };
     this.#target.copyEnded(content);
+    const clients = this.#target.clients!;
+    clients.sightings = [];
+    clients.leases.clear();
+    clients.receive(this.#moved?.clients ?? new Clients());
+    if (isPlanned) {
+      this.#target.switchedOver({ isNewCluster: false });
+    } else {
+      this.#target.lostWrites();
+    }
     return isComplete ? null : `was promoted with ${content}, which the moved tenant never had`;
   }
 }

@@ -1,54 +1,86 @@
 import { isDeepStrictEqual } from "node:util";
 import { failedCall } from "../../../../src/etcd-client/call-failure.ts";
-import { raft } from "../../../../src/gen/proto.js";
-import { FORMAT_VERSIONS } from "../../../../src/model/format-versions.ts";
-import { WHOLE_KEYSPACE } from "../../../../src/model/keyspaces.ts";
 import { FINALIZER } from "../../../../src/operator/crd/api-types.ts";
-import {
-  adminErrorFrom,
-  type NodeStatus,
-  statusFrom,
-} from "../../../../src/operator/admin/admin-client.ts";
-import type { Look } from "../../../../src/operator/facts/look.ts";
+import { adminErrorFrom, type call } from "../../../../src/operator/admin/admin-client.ts";
+import type { AdmissionHost } from "../../../../src/operator/facts/admission-host.ts";
+import { AdmissionClient } from "../../../../src/operator/users/admission-calls.ts";
+import { userNameOf } from "../../../../src/operator/users/raft-user.ts";
 import { UserAdminClient } from "../../../../src/operator/admin/user-admin.ts";
 import { editCommand } from "../../../../src/operator/users/managed-user.ts";
 import { RulesReconciler } from "../../../../src/operator/users/rules-reconciler.ts";
 import { SharedClusters } from "../../../../src/operator/users/shared-clusters.ts";
 import type { UserHost } from "../../../../src/operator/users/user-host.ts";
 import { UserReconciler } from "../../../../src/operator/users/user-reconciler.ts";
+import { textAt } from "../../../../src/utils/json.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
-import { PLAIN_HOST, PLAIN_POD } from "../../../support/plain-observation.ts";
-import type { Member } from "./member.ts";
+import { reconcileCluster } from "./cluster-job.ts";
 import type { Site } from "./site.ts";
 import type { Checkpoint, TenantWorld } from "./world.ts";
 
 const { signal } = new AbortController();
 /** Unchanged resources are reconciled this often. */
 const STEADY_MS = 10_000;
+const STOPPED_STEPS_MAX = 8;
+
+/** Tells the model what the operator has done, at the moment at which it takes effect. */
+export interface OperatorEffects {
+  issued(user: string, password: string): void;
+  fenced(prefix: string): void;
+}
 
 /** Runs the operator's real code for the users of one site, and for the rules of its owner. */
 export class Operator {
   readonly #world: TenantWorld;
   readonly #site: Site;
-  readonly #onIssued: (name: string, password: string) => void;
+  readonly #effects: OperatorEffects;
+  /** The operator stays stopped for this many more steps of the run. */
+  #stoppedSteps = 0;
   #seen: readonly unknown[] = [];
   #checkpoint: Checkpoint = async () => undefined;
   /** This is null after the process has died, which loses all that it remembers. */
   #process: (() => Promise<void>) | null = null;
 
-  constructor(world: TenantWorld, site: Site, onIssued: (name: string, password: string) => void) {
+  constructor(world: TenantWorld, site: Site, effects: OperatorEffects) {
     this.#world = world;
     this.#site = site;
-    this.#onIssued = onIssued;
+    this.#effects = effects;
+  }
+
+  get isStopped(): boolean {
+    return this.#stoppedSteps > 0;
+  }
+
+  /** Ends the process. No other one starts for a few steps. */
+  stop(): void {
+    this.#world.note(`the operator of ${this.#site.key.name} is stopped`);
+    this.#process = null;
+    this.#stoppedSteps = this.#world.random.between(1, STOPPED_STEPS_MAX);
+  }
+
+  /** Counts steps of the run, after enough of which a stopped operator starts again. */
+  pass(steps: number): void {
+    if (this.isStopped && steps >= this.#stoppedSteps) {
+      this.#world.note(`the operator of ${this.#site.key.name} starts`);
+    }
+    this.#stoppedSteps = Math.max(0, this.#stoppedSteps - steps);
+  }
+
+  start(): void {
+    this.pass(STOPPED_STEPS_MAX);
   }
 
   /** Reconciles every resource once, unless the operator dies first, or has no reason to look. */
   async reconcile(): Promise<void> {
-    const { member, rules, resources } = this.#site;
+    if (this.isStopped) {
+      return;
+    }
+    const { member, rules, resources, stage, admission } = this.#site;
     const period = Math.floor(this.#world.time.now() / STEADY_MS);
     const seen: readonly unknown[] = [
       period,
       member.auth,
+      // Until its clients are admitted, a cluster is reconciled again at once.
+      stage === "running" && admission?.phase === "Done" && !member.isBarred ? stage : {},
       rules,
       resources.size,
       ...[...resources.values()].flatMap(Object.values),
@@ -57,7 +89,7 @@ export class Operator {
       return;
     }
     this.#seen = seen;
-    const process = this.#process ?? this.#start();
+    const process = this.#process ?? this.#newProcess();
     this.#process = null;
     await this.#world.run({ name: "the operator", percent: 4, mayPause: false }, async (point) => {
       // Calls run side by side, and none of them may get through once the process has died.
@@ -66,14 +98,18 @@ export class Operator {
       await process();
       this.#process = process;
     });
+    if (this.#process === null && this.#world.random.chance(30)) {
+      this.stop();
+    }
     // The calls that a dead process has already sent come to their end.
     await this.#world.time.sleep(1);
   }
 
-  #start(): () => Promise<void> {
-    const [world, site, host, users] = [this.#world, this.#site, this.#host(), this.#users()];
+  #newProcess(): () => Promise<void> {
+    const [world, site, host, send] = [this.#world, this.#site, this.#host(), this.#sender()];
+    const users = new UserAdminClient(send);
     const nowMs = (): number => world.time.now();
-    const admin = { status: async () => statusOf(site.member) };
+    const admin = { status: async () => site.nodeStatus };
     const clusters = new SharedClusters({
       host,
       certificates: { readOwn: async () => null },
@@ -94,38 +130,79 @@ export class Operator {
       nowMs,
       onCreated,
     });
+    const checkpoint = (): Promise<void> => this.#checkpoint();
+    const admissions: AdmissionHost = {
+      change: async (_cluster, change) => {
+        const next = change(site.admission);
+        if (!isDeepStrictEqual(next, site.admission)) {
+          await checkpoint();
+          world.note(`  ${site.key.name}: the admission is ${next?.phase}`);
+          site.admission = next;
+        }
+      },
+      users: async (_cluster, admission) =>
+        [...site.resources.values()]
+          .filter(({ user }) => user.metadata.deletionTimestamp === undefined)
+          .map(({ user }) => ({
+            name: userNameOf(user),
+            ...reconciler.standingOf(user.metadata, admission),
+          })),
+      wakeUsers: () => clusters.forget(site.key),
+      applyRules: async () => (await rules.reconcile(site.key, signal)).outcome,
+      calls: new AdmissionClient(send),
+    };
+    const ofCluster = {
+      admissions,
+      host: { recordEvent: () => undefined },
+      memory: { admission: null },
+      now: nowMs,
+      newClusterId: () => world.unique("admission"),
+      crashPoint: () => undefined,
+      checkpoint,
+      signal,
+    };
     return async () => {
       const jobs = [...site.resources.values()].map(
         ({ user }) =>
           (): Promise<unknown> =>
             reconciler.reconcile(user.metadata, signal),
       );
-      jobs.push(() => rules.reconcile(site.key, signal));
+      jobs.push(
+        () => rules.reconcile(site.key, signal),
+        () => reconcileCluster(site, ofCluster),
+      );
       for (const job of world.random.take(jobs, jobs.length)) {
         await job();
       }
     };
   }
 
-  #users(): UserAdminClient {
-    return new UserAdminClient(async ({ address }, method, request) => {
+  #sender(): typeof call {
+    return async ({ address }, method, request) => {
       if (method.name !== "ListUsers") {
         await this.#checkpoint();
       }
-      const note = (): void => this.#world.note(`  ${this.#site.key.name}: ${method.name}`);
+      const note = (): void => {
+        this.#world.note(`  ${this.#site.key.name}: ${method.name}`);
+        if (method.name === "FenceTenant") {
+          this.#effects.fenced(textAt(request, "keyPrefix")!);
+        }
+      };
       return await this.#site.member.call(method, request, note).catch((error: unknown) => {
         const failed = failedCall(error);
         throw failed === null ? error : adminErrorFrom(failed.error, method.name, address);
       });
-    });
+    };
   }
 
   #host(): UserHost {
     const site = this.#site;
     const { resources } = site;
     return {
-      clusterVersion: async () => site.resource.metadata.resourceVersion,
-      lookAtCluster: async () => ({ seen: lookAt(site), clientAddress: site.key.name }),
+      clusterVersion: async () =>
+        site.stage === "deleted" ? null : site.resource.metadata.resourceVersion,
+      lookAtCluster: async () =>
+        site.stage === "deleted" ? null : { seen: site.look, clientAddress: site.key.name },
       readUser: async ({ name }) => resources.get(name)?.user ?? null,
       observe: async (user) => {
         const { secret, chosenPassword } = resources.get(user.metadata.name)!;
@@ -142,7 +219,7 @@ export class Operator {
       writeSecret: async ({ user: { metadata } }, wanted) => {
         await this.#checkpoint();
         resources.get(metadata.name)!.secret = wanted;
-        this.#onIssued(metadata.name, wanted.texts["password"]!);
+        this.#effects.issued(metadata.name, wanted.texts["password"]!);
       },
       writeStatus: async ({ metadata }, status) => {
         await this.#checkpoint();
@@ -156,35 +233,4 @@ export class Operator {
       recordEvent: () => undefined,
     };
   }
-}
-
-function lookAt({ resource, key: { name } }: Site): Look {
-  const names = { name, uid: name, adminAddress: name, peerAddress: name };
-  const state = { running: true, terminating: false, ready: true, upToDate: true };
-  return {
-    ...PLAIN_HOST,
-    cluster: resource,
-    workload: null,
-    pods: [{ ...PLAIN_POD, ...names, ...state, ordinal: 0, restarts: 0, problem: null }],
-    volumes: [],
-    adminToken: "token",
-    abandonedClusterIds: [],
-    certificates: null,
-  };
-}
-
-function statusOf({ clusterId, cluster, auth }: Member): NodeStatus {
-  const { state } = auth.gateOf(WHOLE_KEYSPACE);
-  const response = new raft.v1.StatusResponse({
-    clusterId,
-    storeId: clusterId,
-    state: raft.v1.NodeState.RUNNING,
-    role: raft.v1.Role.LEADER,
-    appliedIndex: cluster.kv.index,
-    formatVersionUsed: FORMAT_VERSIONS.max,
-    formatVersionMax: FORMAT_VERSIONS.max,
-    auth: { mode: raft.v1.AuthMode.AUTH_MODE_REQUIRE, defaultLimits: auth.defaultLimits },
-    closedAs: state === "open" ? "" : state,
-  });
-  return statusFrom(response, clusterId);
 }

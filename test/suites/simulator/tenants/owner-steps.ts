@@ -1,10 +1,11 @@
 /** What the owner of the clusters does. A step that is impossible at the time does nothing. */
 import { Backup, type Witness } from "./backup.ts";
-import { reopen, restoreTenant } from "./commands.ts";
+import { reopen } from "./commands.ts";
 import type { Life } from "./life.ts";
-import { EMPTY, MIXED } from "./model.ts";
+import { EMPTY } from "./model.ts";
 import { Move } from "./move.ts";
 import type { Place } from "./place.ts";
+import { restoreTenant } from "./tenant-restore.ts";
 
 export function cap(life: Life, place: Place): void {
   place.model.cap = life.world.random.pick([null, 10, 20, 30]);
@@ -29,12 +30,19 @@ function writeRules(life: Life, { site }: Place): void {
     }));
 }
 
+export function stopOperator({ operators }: Life, { site }: Place): void {
+  operators.get(site)!.stop();
+}
+
 export async function backUp(life: Life, { site }: Place): Promise<void> {
   const { world } = life;
   const { member } = site;
+  if (!site.servesClients) {
+    return;
+  }
   await world.run({ name: "backup", percent: 10, mayPause: true }, async (checkpoint) => {
-    const backup = await member.cluster.serially(
-      () => new Backup(world, member, life.placesAt(site)),
+    const backup = await member.cluster.serially(() =>
+      Backup.take(world, member, life.placesAt(site)),
     );
     world.note(`${site.key.name} is saved as ${backup.name}`);
     await checkpoint();
@@ -45,6 +53,9 @@ export async function backUp(life: Life, { site }: Place): Promise<void> {
 export async function restoreInPlace(life: Life, place: Place): Promise<void> {
   const { world } = life;
   const { site } = place;
+  // The operator carries this restore out, and begins it only once an earlier one is complete.
+  life.operators.get(site)!.start();
+  await (site.servesClients || life.settle());
   const backup = world.random.pick(life.backups.filter(({ tenants }) => tenants.has(place)));
   const witness = world.random.weighted<Witness>([
     [4, "the leader"],
@@ -52,24 +63,29 @@ export async function restoreInPlace(life: Life, place: Place): Promise<void> {
     [2, "nobody"],
   ]);
   world.note(`${site.key.name} is restored from ${backup.name}, and ${witness} responds`);
+  await world.beforeLoss();
   await world.run({ name: "restore", percent: 25, mayPause: true }, async (checkpoint) => {
     const member = await backup.restore(site, witness, checkpoint);
     if (member !== null) {
       for (const [{ model }, saved] of backup.tenants) {
         model[witness === "nobody" ? "restoredWithoutAccess" : "restored"](saved);
       }
-      life.install(site, member);
+      site.switchTo(member, { isCurrent: witness === "the leader" });
+      life.startFromOldData(site);
     }
   });
 }
 
 /** The owner may restore any tenant's complete backup, which is how a tenant is copied. */
 export async function restoreOneTenant({ world, backups }: Life, place: Place): Promise<void> {
-  const saved = backups.flatMap(({ tenants }) => [...tenants.values()]);
-  const contents = saved.map((tenant) => tenant?.content ?? EMPTY);
-  const content = world.random.pick(contents.filter((one) => !one.includes(MIXED)));
-  world.note(`${place.name} is restored to ${content}`);
-  await restoreTenant(world, place, content);
+  const complete = backups.flatMap((backup) =>
+    [...backup.tenants]
+      .filter(([, saved]) => saved?.reasons.has("copy") === false)
+      .map(([from]) => ({ backup, from })),
+  );
+  const chosen = world.random.pick(complete);
+  world.note(`${place.name} is restored from ${chosen.from.name} in ${chosen.backup.name}`);
+  await restoreTenant(world, place, chosen);
 }
 
 export async function reopenOnce(life: Life, place: Place): Promise<void> {
@@ -79,6 +95,7 @@ export async function reopenOnce(life: Life, place: Place): Promise<void> {
     // The command refuses a tenant into which a mirror is still copying.
     life.deleteMoves(({ target, model }) => target === place && model.isCopying);
     world.note(`${place.name} is reopened${discards ? " with --discard" : ""}`);
+    await world.beforeLoss();
     await reopen(world, place, discards);
   }
 }
@@ -114,6 +131,7 @@ export async function promote({ world, moves }: Life): Promise<void> {
       [1, "cancel"],
     ] as const);
     world.note(`${last.name}: ${how}`);
+    await (how === "failOver" && world.beforeLoss());
     await last[how]();
   }
 }

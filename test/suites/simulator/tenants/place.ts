@@ -1,19 +1,25 @@
 import { Buffer } from "node:buffer";
-import { whyNotEnter } from "../../../../src/api/keyspaces/closed-calls.ts";
+import { historyFromFor, whyNotEnter } from "../../../../src/api/keyspaces/closed-calls.ts";
+import { Reign } from "../../../../src/api/lease/reign.ts";
 import type { Caller } from "../../../../src/model/caller.ts";
 import type { ClusterKey } from "../../../../src/operator/crd/names.ts";
+import { tenantLeaseId } from "../../../../src/state-machine/kv/auth/tenants.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { rangeOfPrefix, txnOf } from "../../../support/keyspace-commands.ts";
 import { put } from "../../../support/kv-driver.ts";
+import { FAKE_STATUS } from "../../../support/service-fakes.ts";
 import { isHashOf } from "./member.ts";
 import { EMPTY, MIXED, TenantModel } from "./model.ts";
 import type { Resources, Site } from "./site.ts";
 import type { TenantWorld } from "./world.ts";
 
 /** Clients give all these keys the same value at once, so that half a copy is recognizable. */
-export const KEYS: readonly string[] = ["a", "b"];
+const KEYS: readonly string[] = ["a", "b"];
+/** No lease expires in a run, and one this short needs no checkpoints. */
+const LEASE_TTL = 30;
 
 /** No two values fit into one entry of a mirror. */
-export function valueOf(content: string): string {
+function valueOf(content: string): string {
   return content.padEnd(2500);
 }
 
@@ -24,6 +30,7 @@ export class Place {
   readonly prefix: string;
   readonly model: TenantModel;
   site: Site;
+  readonly #world: TenantWorld;
 
   constructor(world: TenantWorld, site: Site, name: string) {
     this.key = { namespace: "team", name };
@@ -31,6 +38,7 @@ export class Place {
     this.prefix = `tenants/team/${name}/`;
     this.model = new TenantModel((exception) => world.excuse(exception));
     this.site = site;
+    this.#world = world;
   }
 
   get resources(): Resources | undefined {
@@ -60,16 +68,34 @@ export class Place {
     const { auth } = this.site.member;
     const call = { caller: this.#caller() };
     return (
+      this.site.servesClients &&
       this.exists &&
       (["unary", "stream"] as const).some((kind) => whyNotEnter(call, auth, kind) === null)
     );
   }
 
   get content(): string {
-    const found = this.site.member.cluster.kv.range(rangeOfPrefix(this.prefix));
+    return this.contentAt(0);
+  }
+
+  /** The first revision at which the tenant's watches are not cancelled as compacted. */
+  get historyFrom(): number {
+    const { auth, cluster } = this.site.member;
+    const hidden = historyFromFor({ caller: this.#caller() }, auth);
+    return Math.max(hidden, cluster.kv.machine.compaction().revision);
+  }
+
+  contentAt(revision: number): string {
+    const found = this.site.member.cluster.kv.range({ ...rangeOfPrefix(this.prefix), revision });
     const records = found.kind === "rejected" ? [] : found.kvs;
     const values = KEYS.map((_, at) => Buffer.from(records[at]?.value ?? []).toString());
     return [...new Set(values.map((value) => value.trimEnd() || EMPTY))].join(MIXED);
+  }
+
+  /** True if any password works. */
+  get canLogIn(): boolean {
+    const { passwords, revoked, undeclared } = this.model;
+    return [...passwords, ...revoked, ...undeclared].some((password) => this.accepts(password));
   }
 
   /** A run is shorter than the day for which a previous password works. */
@@ -78,15 +104,45 @@ export class Place {
     return [user?.hash, user?.managed?.previous?.hash].some((hash) => isHashOf(password, hash));
   }
 
-  /** Writes as the tenant's client, and returns true if the write is acknowledged. */
+  /** Returns those of the tenant's leases that the leader would renew. */
+  renewable(ids: readonly number[]): readonly number[] {
+    const { auth, cluster } = this.site.member;
+    const { time } = this.#world;
+    const reign = new Reign(
+      { term: 1, entryLeasesMax: 1, extraMs: 0 },
+      {
+        node: { position: () => FAKE_STATUS, propose: () => Promise.reject(new Error("unused")) },
+        machine: cluster.kv.machine,
+        clock: time,
+        time,
+        leaseClock: { offsetMs: () => 0 },
+        logger: SILENT_LOGGER,
+      },
+    );
+    return ids.filter((id) => {
+      const question = { id: tenantLeaseId(auth.tenants.get(this.prefix)!, id), isRenewal: true };
+      return reign.answer(question, time.now()) !== "unknown";
+    });
+  }
+
+  /** Writes as the tenant's client, with a new lease. Returns true if that is acknowledged. */
   async write(content: string): Promise<boolean> {
-    const { cluster } = this.site.member;
-    const txn = txnOf(...KEYS.map((key) => put(this.prefix + key, valueOf(content))));
+    const { member } = this.site;
+    const { cluster } = member;
     return await cluster.serially(async () => {
-      const isApplied =
-        this.hasUser && this.isOpen && (await cluster.apply(txn)).kind === "applied";
+      if (!this.hasUser || !this.isOpen) {
+        return false;
+      }
+      const tenant = member.auth.tenants.get(this.prefix)!;
+      const id = Number(this.#world.unique(""));
+      const lease = tenantLeaseId(tenant, id);
+      await cluster.apply({ type: "leaseGrant", id: lease, ttl: LEASE_TTL, owner: tenant.secret });
+      const txn = txnOf(...KEYS.map((key) => put(this.prefix + key, valueOf(content), { lease })));
+      const isApplied = (await cluster.apply(txn)).kind === "applied";
       if (isApplied) {
         this.model.written(content);
+        this.model.clients!.leases.set(id, true);
+        member.afterEntry();
       }
       return isApplied;
     });

@@ -1,5 +1,6 @@
 import { cancelAnyPromotion, reopen } from "./commands.ts";
 import { Life } from "./life.ts";
+import { migrate, recreateOnVolumes, restoreIntoNewCluster } from "./new-cluster.ts";
 import * as owner from "./owner-steps.ts";
 import type { Place } from "./place.ts";
 import { switchToStandby } from "./standby.ts";
@@ -11,14 +12,26 @@ const STEPS = 24;
 type Step = (life: Life, place: Place) => Promise<void> | void;
 type WeightedSteps = readonly (readonly [number, Step])[];
 
-/** These steps also happen while the cluster has a standby. */
-const AT_ANY_TIME: WeightedSteps = [
-  [5, team.write],
+/** These steps also happen while the RaftCluster is deleted. */
+const WITHOUT_CLUSTER: WeightedSteps = [
   [6, team.revoke],
   [4, team.loseSecret],
   [2, team.choosePassword],
   [5, owner.cap],
   [10, (life, place) => owner.suspend(life, place, !place.model.isSuspended)],
+  [4, owner.stopOperator],
+];
+
+const OF_RESOURCES: WeightedSteps = [
+  [6, team.create],
+  [2, (life, place) => team.remove(life, place, life.world.random.pick(["Delete", "Retain"]))],
+  [1, team.dropFinalizer],
+];
+
+/** These steps also happen while the cluster has a standby. */
+const AT_ANY_TIME: WeightedSteps = [
+  ...WITHOUT_CLUSTER,
+  [5, team.write],
   [6, owner.restoreOneTenant],
   [8, owner.reopenOnce],
   [6, owner.backUp],
@@ -26,17 +39,29 @@ const AT_ANY_TIME: WeightedSteps = [
 
 const ALL_STEPS: WeightedSteps = [
   ...AT_ANY_TIME,
-  [6, team.create],
-  [2, (life, place) => team.remove(life, place, life.world.random.pick(["Delete", "Retain"]))],
+  ...OF_RESOURCES,
   [6, team.recreate],
-  [1, team.dropFinalizer],
-  [8, owner.restoreInPlace],
+  [9, owner.restoreInPlace],
+  [4, withMissingCluster(restoreIntoNewCluster)],
+  [3, withMissingCluster(recreateOnVolumes)],
+  [1, withMissingCluster(migrate)],
   [9, owner.move],
   [8, owner.promote],
   [1, (life, place) => life.deleteMoves(({ target }) => target === place)],
   [2, ({ moves }, place) => [...moves].find(({ target }) => target === place)?.killPod()],
   [0.5, (life, place) => switchToStandby(life, place, () => play(life, AT_ANY_TIME, 4, [place]))],
 ];
+
+function withMissingCluster(step: typeof migrate): Step {
+  const steps = [
+    ...WITHOUT_CLUSTER,
+    ...OF_RESOURCES.map(([weight, one]) => [3 * weight, one] as const),
+  ];
+  return (life, place) =>
+    step(life, place, () =>
+      play(life, steps, life.world.random.below(3), life.placesAt(place.site)),
+    );
+}
 
 /** Plays a random life of three tenants. The same seed always gives the same run. */
 export async function simulateTenants(
@@ -55,7 +80,7 @@ export async function simulateTenants(
     world.isCalm = true;
     await end(life);
   });
-  return { violation: world.violation, trace: world.trace, covered: world.covered };
+  return { violation: world.violation, trace: [...world.trace], covered: world.covered };
 }
 
 async function begin(life: Life): Promise<void> {
@@ -89,12 +114,18 @@ async function play(
       [1, () => world.resume()],
       [2, () => life.settle()],
     ])();
+    for (const operator of life.operators.values()) {
+      operator.pass(1);
+    }
   }
 }
 
 /** Whatever has happened, the documented commands must give each team a tenant that works. */
 async function end(life: Life): Promise<void> {
   const { world, places } = life;
+  for (const operator of life.operators.values()) {
+    operator.start();
+  }
   await life.settle();
   life.deleteMoves(() => true);
   for (const place of places) {
@@ -110,6 +141,7 @@ async function end(life: Life): Promise<void> {
   for (const place of places) {
     await cancelAnyPromotion(world, place);
     for (let left = place.model.closedFor.length; left > 0; left -= 1) {
+      await world.beforeLoss();
       await reopen(world, place, false);
     }
     world.expect(await place.write("last"), "opens-again", `${place.name} cannot be reopened`);

@@ -18,9 +18,14 @@ export async function switchToStandby(
   const { world } = life;
   // The endpoints of these mirrors would go on leading to the old primary.
   life.deleteMoves(({ source, target }) => [source.site, target.site].includes(primary));
+  life.operators.get(primary)!.start();
   await life.settle();
   const standby = await life.addSite(world.unique("standby"));
   const name = standby.key.name;
+  const operator = life.operators.get(standby)!;
+  if (!world.isCalm && world.random.chance(40)) {
+    operator.stop();
+  }
   world.note(`${primary.key.name} gets the standby ${name}`);
   const route = { name, source: keyspaceOf(primary), target: keyspaceOf(standby) };
   const [pods, administrator] = [new Pods(world, route, 1), new Administrator(world, route)];
@@ -35,6 +40,7 @@ export async function switchToStandby(
   standby.rules = primary.rules;
   await life.settle();
   await meanwhile();
+  life.operators.get(primary)!.start();
   standby.rules = primary.rules;
   await life.settle();
   await catchUp();
@@ -48,6 +54,14 @@ export async function switchToStandby(
     return route.target.isWritable && !route.source.isWritable;
   });
   pods.delete();
+  const { stage } = route.target.plan ?? {};
+  for (const { model } of life.placesAt(primary)) {
+    if (stage?.kind === "promoted" && stage.mode === "sourceIsGone") {
+      model.lostWrites();
+    } else {
+      model.switchedOver({ isNewCluster: true });
+    }
+  }
   takeOver(life, primary, standby);
   await life.settle();
 }
@@ -60,12 +74,17 @@ function takeOver(life: Life, primary: Site, standby: Site): void {
   const { world } = life;
   world.note(`${standby.key.name} is promoted`);
   world.covered.add("a promoted standby");
+  if (!life.hasOperator(standby)) {
+    world.covered.add("a promotion while the operator is stopped");
+  }
   standby.wasStandby = true;
   life.operators.delete(primary);
   for (const place of life.placesAt(primary)) {
     world.expect(!place.isOpen, "one-writable", `${place.name} is open at the old primary`);
+    const { model } = place;
+    model.copied = [...model.passwords].filter((password) => place.accepts(password));
     place.site = standby;
-    const { resources, model } = place;
+    const { resources } = place;
     const chosen = resources?.chosenPassword ?? null;
     const issued = resources?.secret?.texts["password"];
     const copied = primary.member.auth.users.get(place.name)?.hash;

@@ -30,6 +30,7 @@ export function remove({ world }: Life, place: Place, whenDeleted: "Delete" | "R
     site.patchMetadata(key, { deletionTimestamp: new Date(world.time.now()).toISOString() });
     model.mayLoseKeys = whenDeleted === "Delete";
     model.revoke();
+    model.losesRecord();
   }
 }
 
