@@ -40,7 +40,8 @@ it("keeps a suspension through a promotion, and guards the old copy meanwhile", 
 
   await old.shared.users.suspend(PREFIX, true);
   await expect(before.list()).rejects.toThrow(FAILOVER);
-  expect((await old.run("reopen", "--tenant=t", "--yes")).stdout).toContain(SUSPENDED);
+  const reopened = await old.run("reopen", "--tenant=t", "--keep-revision", "--yes");
+  expect(reopened.stdout).toContain(SUSPENDED);
   await eventually(async () => expect(await reasonsAt(old)).toEqual(["fenced", "suspended"]));
   await old.shared.users.suspend(PREFIX, false);
   await next.shared.users.suspend(PREFIX, false);

@@ -40,25 +40,17 @@ async function beginRevision(side: MirrorSide, tenant = ""): Promise<number> {
   return revision;
 }
 
-async function copied(
-  [east, west]: readonly [MirrorSide, MirrorSide],
-  ...args: readonly string[]
-): Promise<void> {
-  const mirror = await west.mirror(...east.asSource, ...args);
-  await mirror.shows({ reason: "Following" });
-  await mirror.stop();
-}
-
 describe("a failover with an incomplete copy", () => {
   it("takes a tenant back, unless its history is compacted", async () => {
-    const sides = await Promise.all([MirrorSide.start(true), MirrorSide.start(true)]);
-    const [east, west] = sides;
+    const [east, west] = await Promise.all([MirrorSide.start(true), MirrorSide.start(true)]);
     const source = await east.shared.add({ name: "t" });
     await source.put("key", "complete", await source.grant(5));
     const target = await west.shared.add({ name: "t" });
     await west.shared.add({ name: "u" });
     for (const name of ["u", "t"]) {
-      await copied(sides, "--from-tenant=t", `--tenant=${name}`);
+      const mirror = await west.mirror(...east.asSource, "--from-tenant=t", `--tenant=${name}`);
+      await mirror.shows({ reason: "Following" });
+      await mirror.stop();
       await beginRevision(west, name);
       if (name === "u") {
         await west.shared.root.compact((await describeSpace(west)).revision);
@@ -76,10 +68,15 @@ describe("a failover with an incomplete copy", () => {
   });
 
   it("takes a cluster back, whose owner cannot compact that state", async () => {
-    const sides = await Promise.all([MirrorSide.start(false), MirrorSide.start(false)]);
-    const [east, west] = sides;
-    await east.shared.root.put("key", "complete");
-    await copied(sides);
+    const [east, west] = await Promise.all([MirrorSide.start(false), MirrorSide.start(false)]);
+    await east.shared.root.put("key", "first");
+    const mirror = await west.mirror(...east.asSource);
+    await mirror.shows({ reason: "Following" });
+    const { header } = await east.shared.root.put("key", "complete");
+    await eventually(async () =>
+      expect((await describeSpace(west)).revision).toBe(header?.revision),
+    );
+    await mirror.stop();
     const revision = await beginRevision(west);
 
     expect((await west.run("kv", "compact")).stdout).toBe(`${revision}\n`);
