@@ -12,6 +12,7 @@ import {
 } from "./replace.ts";
 import { continueRemoval, startRemoval, victimOf } from "./scale-in.ts";
 import { continueAddition, resumeAddition, startAddition } from "./scale-out.ts";
+import { keepsClientsOut } from "../crd/admission.ts";
 import { whyExtraMemberStays } from "./spread.ts";
 
 /**
@@ -25,6 +26,10 @@ export function decideMembership(facts: PlanFacts): MembershipDecision {
     return withoutView(facts);
   }
   const decision = decide(view);
+  // A new member would serve clients at once, because its empty volume is never barred.
+  if (decision.kind !== "idle" && keepsClientsOut(facts.observation.admission)) {
+    return waitIn(null, "the members are changed once the clients have been admitted");
+  }
   return decision.kind === "act" && !view.isSettled
     ? waitIn(decision.phase, `${decision.message}; waiting until the leader's member list is final`)
     : decision;

@@ -3,7 +3,6 @@ import { type BackoffOptions, exponentialMs } from "../../utils/backoff.ts";
 import { assertNever } from "../../utils/assert.ts";
 import { FINALIZER, isSuspended } from "../crd/api-types.ts";
 import type { JoinTimeoutStatus, RaftClusterStatus, ClusterEvent } from "../crd/api-types.ts";
-import { keepsClientsOut } from "../crd/admission.ts";
 import { awaitedStage } from "../crd/archive-suspension.ts";
 import {
   compactionOfNewCluster,
@@ -475,10 +474,7 @@ function decideIdentity(facts: Facts): Step {
         },
       };
     case "established":
-      // A new member would serve clients at once, because its empty volume is never barred.
-      return lacksFirstMode(facts.observation) || keepsClientsOut(facts.observation.admission)
-        ? wait(facts, "NotReady")
-        : decideMembers(facts);
+      return lacksFirstMode(facts.observation) ? wait(facts, "NotReady") : decideMembers(facts);
     default:
       return assertNever(identity);
   }

@@ -79,14 +79,14 @@ describe("a member that is told to wait for an admission", () => {
     const { ID, TTL } = await clientOf(node.addresses.client).unary(LEASE.LeaseGrant, { TTL: 2 });
     await tell(node, { id: "one", closesPort: true });
 
-    await sleep(Number(TTL) * 1000 + 1000);
+    await sleep(TTL * 1000 + 1000);
     const { appliedIndex } = await node.status();
     await tell(node, { id: "one", isComplete: true });
     await node.ready();
 
     await eventually(async () => {
       const left = await clientOf(node.addresses.client).unary(LEASE.LeaseTimeToLive, { ID });
-      expect(Number(left.TTL)).toBe(-1);
+      expect(left.TTL).toBe(-1);
     });
     expect((await node.status()).appliedIndex).toBeGreaterThan(appliedIndex);
   });

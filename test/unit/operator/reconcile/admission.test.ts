@@ -168,10 +168,9 @@ describe("a RaftCluster that is created again on its volumes", () => {
     scene.admissions.raftUsers = { kept: "stuck", gone: "broken" };
     await scene.createAgain({ replicas: 5 });
     scene.expectWaiting("putting the credentials of kept in force");
-    expect([scene.world.pods.size, scene.world.condition("Degraded")]).toEqual([
-      3,
-      "False/AllMembersHealthy",
-    ]);
+    expect(scene.world.pods.size).toBe(3);
+    expect(scene.world.condition("Degraded")).toBe("False/AllMembersHealthy");
+    expect(scene.world.condition("ScaleBlocked")).toBe("False/NotBlocked");
 
     scene.nowMs += PATIENCE_MS;
     await scene.run();
