@@ -7,6 +7,7 @@ import { HostError } from "../crd/host-error.ts";
 import { type AdmissionHost, isFitToServe } from "../facts/admission-host.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { Host } from "../facts/host.ts";
+import { highestRevision } from "../facts/passed-revision.ts";
 import { assess } from "../members/assess.ts";
 import { type AssignedPod, assignedPods } from "../members/identity.ts";
 import { runsCustomMachine } from "../members/machine-kind.ts";
@@ -145,11 +146,10 @@ async function work(
   const security = pods.find(({ pod }) => pod.uid === leader.pod.uid)?.security ?? null;
   const target = { address: leader.pod.adminAddress, token: adminToken ?? "", security };
   const hasKeys = !runsCustomMachine(observation) && leader.node.auth !== undefined;
-  const { revision, closedAs } = leader.node;
   const step = decideAdmission({
     admission,
-    isClosed: closedAs !== undefined,
-    highestRevision: hasKeys ? Math.max(revision, cluster.status?.passedRevision ?? 0) : null,
+    isClosed: leader.node.closedAs !== undefined,
+    highestRevision: hasKeys ? highestRevision(observation) : null,
     whyUnprotected: whyUnprotected(observation, leader),
     lacksTlsMode: lacksTlsMode(observation),
     // The users are read first, so that the rules and the list cover all that they have created.
