@@ -1519,7 +1519,7 @@ mutants:
     killedBy: sim
     profile: operator
     edits:
-      - file: src/process/identity/recovery-plan.ts
+      - file: src/model/after-loss.ts
         before: |-
           hidesHistory: true,
         after: |-
