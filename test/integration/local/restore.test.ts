@@ -7,6 +7,7 @@ import { MirrorSide } from "../mirror/mirror-stage.ts";
 import { SecretClient } from "../../support/secret-client.ts";
 import { etcdClusterId } from "../../../src/api/response-header.ts";
 import { SPACES } from "../../../src/gen/methods.ts";
+import { RAISE_MIN } from "../../../src/model/raised-revision.ts";
 import { clientEndpoints } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
 
 const CLUSTER = `  replicas: 1
@@ -179,7 +180,7 @@ it("gives no revision twice, even if no member remembers the last restore", asyn
 
   const plan = await raftctl.succeed("restore", "it", "--from", file, "--dry-run");
 
-  expect(Number(/continues at (\d+)/.exec(plan)?.[1])).toBeGreaterThan(second + 900_000_000);
+  expect(Number(/continues at (\d+)/.exec(plan)?.[1])).toBeGreaterThan(second + RAISE_MIN);
   expect(plan).toMatch(/^Comes from: +this cluster, before a restore/m);
   expect(plan).toContain("which is Off and lets anonymous clients in");
 });
