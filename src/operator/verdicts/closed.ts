@@ -6,7 +6,8 @@ import { copied } from "../crd/reasons.ts";
 import { conditionOf, no, yes, type VerdictOf } from "./verdict.ts";
 
 const ADVICE: Readonly<Record<ClosedAs, string>> = {
-  target: "open it with raftctl promote or, if the mirror was deleted, with raftctl reopen",
+  target:
+    "open it with raftctl promote or, if the mirror was deleted, empty it with raftctl reopen --discard",
   fenced:
     "clients must use the mirror's target; to go back, delete the mirror and run raftctl reopen",
 };

@@ -138,7 +138,13 @@ describe("a mirror of a RaftCluster", () => {
       }),
     ).rejects.toThrow("permission denied");
 
-    expect(await cluster.run("reopen", "--tenant=t", "--yes")).toMatchObject({ code: 0 });
+    const reopen = ["reopen", "--tenant=t", "--yes"];
+    expect(await cluster.run(...reopen)).toMatchObject({
+      code: 78,
+      stderr: expect.stringMatching(/may be incomplete.*run: .* --yes --accept-data-loss$/ms),
+    });
+    await expect(tenant.leases()).rejects.toThrow("not supported for learner");
+    expect(await cluster.run(...reopen, "--accept-data-loss")).toMatchObject({ code: 0 });
     await eventually(async () => expect(await tenant.leases()).toEqual([]));
   });
 });

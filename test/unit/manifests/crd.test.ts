@@ -580,6 +580,7 @@ describe("the definition of RaftCluster", () => {
       "spec.bootstrap.restore must have either backupName",
       "spec.bootstrap.restore must have both source and p",
       "spec.bootstrap.restore has both toTime and toRevis",
+      "spec.bootstrap.restore.keepRevision cannot be comb",
       "spec.bootstrap.restore.toTime needs a path that en",
       "spec.bootstrap.restore.timeline needs a path that ",
       ...DESTINATION_RULES,

@@ -1,4 +1,4 @@
-import type { BACKUPS } from "../../../gen/methods.ts";
+import type { BACKUPS, SPACES } from "../../../gen/methods.ts";
 import type { BackupNotes } from "../../../backup/adapters/save-backup.ts";
 import type { ConnectionProblem } from "../../../etcd-client/connection-problem.ts";
 import {
@@ -8,6 +8,7 @@ import {
   isUnavailable,
 } from "../../../etcd-client/etcd-error.ts";
 import { KeyRestoreError, type RestoreFailure } from "../../../key-restore/restore-error.ts";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { CLOSED_REASONS_TRAILER, fromReasonsTrailer } from "../../../model/closure-texts.ts";
 import { closedText } from "../../../model/keyspaces.ts";
 import { tooOldText } from "../../../model/too-old.ts";
@@ -92,12 +93,31 @@ export function failureText(failure: EtcdFailure, advice: CredentialAdvice = OWN
   }
 }
 
+const KEYSPACE_STEPS: readonly string[] = [
+  "Close",
+  "Copy",
+  "Open",
+] satisfies (keyof typeof SPACES)[];
+
+/**
+ * Returns true if a write was refused for lack of disk space. The message is checked because
+ * RESOURCE_EXHAUSTED is also the code for a request that exceeds a limit.
+ */
+export function isShortOfSpace({ error }: FailedCall): boolean {
+  return error.code === RPC_CODE.RESOURCE_EXHAUSTED && error.details.includes("space exceeded");
+}
+
 function callText(call: FailedCall, advice: CredentialAdvice): string {
   const { method, endpoint, error, problem } = call;
   const said = (text: string): string =>
     call.outcome === "unknown"
       ? `${method} at ${endpoint}: ${text}; it may or may not have taken effect: read before you write again`
       : `${method} at ${endpoint}: ${text}`;
+  if (KEYSPACE_STEPS.includes(method) && isShortOfSpace(call)) {
+    return said(
+      `${error.details}; a member's volume is too full for this step: raise spec.storage.size or free the disk, and then try again`,
+    );
+  }
   switch (problem.kind) {
     case "customMachine":
       if (BACKUP_METHODS.includes(method)) {

@@ -1,8 +1,7 @@
 import { failedCall } from "../../../etcd-client/call-failure.ts";
-import { EtcdError, type FailedCall } from "../../../etcd-client/etcd-error.ts";
-import { RPC_CODE } from "../../../grpc/rpc-error.ts";
+import { EtcdError } from "../../../etcd-client/etcd-error.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
-import { failureText } from "../connect/failure-texts.ts";
+import { failureText, isShortOfSpace } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { Command } from "../shell/command-line.ts";
 import { KUBECTL_OPTIONS } from "../shell/options.ts";
@@ -43,14 +42,6 @@ export async function explainingSpace<T>(
     const sentences = [failureText(call), ...(await shortVolumes(context, target))];
     throw new CliError(sentences.join("\n"), EXIT_CODE.failure, { cause: error });
   }
-}
-
-/**
- * Returns true if a write was refused for lack of disk space. The message is checked because
- * RESOURCE_EXHAUSTED is also the code for a request that exceeds a limit.
- */
-function isShortOfSpace({ error }: FailedCall): boolean {
-  return error.code === RPC_CODE.RESOURCE_EXHAUSTED && error.details.includes("space exceeded");
 }
 
 /**

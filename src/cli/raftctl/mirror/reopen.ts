@@ -9,12 +9,19 @@ import { closureText } from "../connect/closure-text.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
+import { Refusal } from "../shell/refusal.ts";
 import { pause } from "../../../utils/pause.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import type { GrpcStore } from "../../../mirror/adapters/grpc-store.ts";
 import { WALL_CLOCK, withKeyspace } from "./target-side.ts";
 import { undoCommand } from "./promotion-texts.ts";
 
+const UNFINISHED = {
+  incomplete:
+    "an interrupted restore has left a mix of old and restored keys. Repeat it, or undo it with tenant restore --cancel",
+  copying:
+    "this copy may be incomplete or outdated, and its source may still accept writes. Open it with promote, or give it up with --discard",
+} as const;
 const AFTER_LOSS =
   "The revision is raised and all leases end, so that clients read everything again. If no client has used another copy, you can avoid that with --keep-revision.";
 
@@ -35,6 +42,10 @@ export async function reopen(context: CommandContext): Promise<ExitCode> {
       throw new CliError(`${name} is suspended: ${advice}`, EXIT_CODE.failure);
     }
     await checkAbandoned(context, keyspace, facts);
+    const isCopy = reason === "copying" || reason === "incomplete";
+    if (isCopy && !discards && !command.flags.has("accept-data-loss")) {
+      throw new Refusal(context, UNFINISHED[reason], { options: { "accept-data-loss": true } });
+    }
     const keys = await keyspace.count(0);
     terminal.note(
       discards ? `WARNING: All ${keys} keys of ${name} will be deleted.` : warningOf(reason, facts),
@@ -99,14 +110,14 @@ function warningOf(reason: ClosedReason, { gate }: KeyspaceFacts): string {
   if (reason === "foreign") {
     return "WARNING: The keys may be those of another tenant with this name, from a former namespace or a restore, and the present tenant will be able to read them. If they are another team's, and you have not replaced them since, delete them with --discard, and review this name's entry in spec.auth.tenants.";
   }
-  if (reason === "incomplete") {
-    return "WARNING: An interrupted restore has left a mix of old and restored keys. Repeat it, or undo it with tenant restore --cancel, unless neither is possible.";
+  if (reason === "incomplete" || reason === "copying") {
+    return "WARNING: The clients may get keys that never existed together.";
   }
   if (reason === "suspended") {
     return "WARNING: The operator suspends this tenant again if spec.auth.tenants says so.";
   }
   const fence = fencePlanOf(gate);
   return fence === null
-    ? "WARNING: This copy may be incomplete or outdated, and its source still accepts writes. To give the copy up, use --discard."
+    ? "WARNING: If the clients have moved to another copy, this one lacks what they have written there."
     : `WARNING: If the mirror ${fence.name} was promoted, both copies will accept writes, and this one lacks what was written to the other. Stop that mirror first, or it will raise the fence again.`;
 }

@@ -73,10 +73,11 @@ export const MIRROR_COMMANDS: readonly CommandRow[] = forTask("Migrate and fail 
   {
     name: "reopen",
     ...NO_ARGUMENT,
-    options: ["discard", "keep-revision", "tenant", "yes", ...CLIENT],
+    options: ["discard", "keep-revision", "accept-data-loss", "tenant", "yes", ...CLIENT],
     explains: {
       "keep-revision":
         "keep the revision and the leases; this is safe only if no client has used another copy",
+      "accept-data-loss": "open the unfinished copy of a mirror, or a half-restored tenant",
     },
     summary: "open a cluster or tenant that was left closed",
     details:

@@ -122,6 +122,11 @@ const PAIRS: readonly (readonly [path: string, accepted: unknown, refused: unkno
     { ...FOLDER, path: "a", timeline: "1" },
   ],
   [
+    `${CLUSTER}.bootstrap.restore`,
+    { ...FOLDER, keepRevision: true },
+    { ...FOLDER, keepRevision: true, raiseRevisionAbove: 0 },
+  ],
+  [
     `${CLUSTER}.tls`,
     { client: { certificates: "Require", mode: "Require" } },
     { client: { certificates: "Require" } },
