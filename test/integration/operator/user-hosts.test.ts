@@ -273,9 +273,9 @@ describe.each([
     const mortal =
       <Args extends unknown[]>(write: (...args: Args) => Promise<void>) =>
       async (...args: Args): Promise<void> => {
-        world.aroundPut();
+        await world.aroundPut();
         await write(...args);
-        world.aroundPut();
+        await world.aroundPut();
       };
     host.writeSecret = mortal(host.writeSecret.bind(host));
     host.writeStatus = mortal(host.writeStatus.bind(host));
