@@ -1,10 +1,10 @@
-import { Buffer } from "node:buffer";
+import type { Buffer } from "node:buffer";
 import { setImmediate as nextIteration } from "node:timers/promises";
-import { ByteReader, ByteWriter } from "../utils/bytes.ts";
 import type { KeyValue, KeyValueWrite } from "../model/key-value.ts";
 import { isSealIntact, sealChunk } from "../utils/sealed-chunks.ts";
-import { asBuffer, undecodable } from "./bytes.ts";
+import { asBuffer } from "./bytes.ts";
 import { corruptSnapshot, StateMachineError } from "./errors.ts";
+import { RowDecoder, RowEncoder, type RowLayout, stageBatches } from "./row-stream.ts";
 import type { StateStage } from "./types.ts";
 
 /**
@@ -35,8 +35,7 @@ const MARK_OFFSET = 4;
 const FORMAT_OFFSET = 7;
 const LAST_OFFSET = 8;
 const NUMBER_OFFSET = 9;
-/** The most rows of a received snapshot that are written to its staging area in one call. */
-const STAGED_ROWS_MAX = 1000;
+const LAYOUT: RowLayout = "length-before-value";
 
 /**
  * Encodes pages of rows as snapshot chunks of at most `chunkBytesMax`. It yields at least one
@@ -50,26 +49,31 @@ export async function* rowChunks(
     readonly signal: AbortSignal;
   },
 ): AsyncGenerator<Uint8Array, void, void> {
-  const { format, signal } = options;
-  const payloadMax = options.chunkBytesMax - HEADER_BYTES;
-  if (payloadMax < 1) {
+  const { format, chunkBytesMax, signal } = options;
+  if (chunkBytesMax <= HEADER_BYTES) {
     throw new RangeError(
-      `chunkBytesMax of a snapshot must be above ${HEADER_BYTES}, found ${options.chunkBytesMax}`,
+      `chunkBytesMax of a snapshot must be above ${HEADER_BYTES}, found ${chunkBytesMax}`,
     );
   }
   let number = 0;
-  let rest: Buffer = Buffer.alloc(0);
+  const encoder = new RowEncoder({ layout: LAYOUT, headerBytes: HEADER_BYTES, chunkBytesMax });
   for (const page of pages) {
-    rest = Buffer.concat([rest, rowsStream(page)]);
-    while (rest.length > payloadMax) {
-      yield chunkOf(rest.subarray(0, payloadMax), { format, number, isLast: false });
-      rest = rest.subarray(payloadMax);
+    for (const chunk of encoder.add(page)) {
+      yield seal(chunk, { format, number, isLast: false });
       number += 1;
       await nextIteration();
       signal.throwIfAborted();
     }
   }
-  yield chunkOf(rest, { format, number, isLast: true });
+  yield seal(encoder.take(), { format, number, isLast: true });
+}
+
+interface RowChecks {
+  readonly format: ChunkFormat;
+  /** The size of the largest possible row. A longer row can only come from corruption. */
+  readonly rowBytesMax: number;
+  /** Throws if the row does not belong to the component whose snapshot chunks are being read. */
+  readonly checkRow: (row: KeyValue, chunk: number) => void;
 }
 
 /**
@@ -81,61 +85,57 @@ export async function* rowChunks(
  */
 export async function stageRowChunks(
   chunks: AsyncIterator<Uint8Array>,
-  options: {
-    readonly format: ChunkFormat;
-    readonly stage: StateStage;
-    /** The size of the largest possible row. A longer row can only come from corruption. */
-    readonly rowBytesMax: number;
-    /** Throws if the row does not belong to the component whose snapshot chunks are being read. */
-    readonly checkRow: (row: KeyValue, chunk: number) => void;
-  },
+  options: RowChecks & { readonly stage: StateStage },
 ): Promise<void> {
-  const { format, stage, rowBytesMax, checkRow } = options;
-  let rest: Buffer = Buffer.alloc(0);
-  for (let number = 0; ; number += 1) {
+  await stageBatches(checkedRows(chunks, options), options.stage);
+}
+
+/** Yields the rows that each chunk completes. */
+async function* checkedRows(
+  chunks: AsyncIterator<Uint8Array>,
+  { format, rowBytesMax, checkRow }: RowChecks,
+): AsyncGenerator<readonly KeyValueWrite[], void, void> {
+  let number = 0;
+  const rows: KeyValueWrite[] = [];
+  const decoder = new RowDecoder({
+    layout: LAYOUT,
+    // The limit is applied below, to the bytes of a row that have actually arrived.
+    rowBytesMax: Infinity,
+    fail: (reason) => corruptSnapshot(number, reason),
+    take: (key, value) => {
+      const row = { op: "put", key, value } as const;
+      checkRow(row, number);
+      rows.push(row);
+    },
+  });
+  for (; ; number += 1) {
     const step = await chunks.next();
     if (step.done === true) {
       throw corruptSnapshot(number, `it is missing: the snapshot ends within the ${format.owner}`);
     }
     const { payload, isLast } = readChunk(step.value, { format, number });
-    const parsed = parseRows(Buffer.concat([rest, payload]));
-    rest = parsed.rest;
-    for (const row of parsed.rows) {
-      checkRow(row, number);
-    }
-    if (rest.length > rowBytesMax) {
+    decoder.read(payload);
+    if (decoder.heldBytes > rowBytesMax) {
       throw corruptSnapshot(number, `a row of the ${format.owner} has no end`);
     }
-    for (let at = 0; at < parsed.rows.length; at += STAGED_ROWS_MAX) {
-      await stage.write(parsed.rows.slice(at, at + STAGED_ROWS_MAX));
-    }
+    yield rows.splice(0);
     if (isLast) {
       break;
     }
   }
-  if (rest.length > 0) {
+  if (decoder.heldBytes > 0) {
     throw corruptSnapshot(0, `the last row of the ${format.owner} is cut off`);
   }
 }
 
-function rowsStream(rows: readonly KeyValue[]): Uint8Array {
-  const writer = new ByteWriter();
-  for (const { key, value } of rows) {
-    writer.bytes(key).bytes(value);
-  }
-  return writer.finish();
-}
-
-function chunkOf(
-  payload: Uint8Array,
+function seal(
+  chunk: Buffer,
   options: { readonly format: ChunkFormat; readonly number: number; readonly isLast: boolean },
 ): Uint8Array {
-  const chunk = Buffer.alloc(HEADER_BYTES + payload.length);
   chunk.write(options.format.mark, MARK_OFFSET, "latin1");
   chunk[FORMAT_OFFSET] = options.format.version;
   chunk[LAST_OFFSET] = options.isLast ? 1 : 0;
   chunk.writeUInt32LE(options.number, NUMBER_OFFSET);
-  chunk.set(payload, HEADER_BYTES);
   sealChunk(chunk);
   return chunk;
 }
@@ -167,36 +167,4 @@ function readChunk(
     );
   }
   return { payload: chunk.subarray(HEADER_BYTES), isLast: chunk[LAST_OFFSET] === 1 };
-}
-
-/**
- * Parses the complete snapshot rows at the front of `stream`. `rest` is the beginning of a row that
- * continues in the next chunk.
- */
-function parseRows(stream: Buffer): {
-  readonly rows: readonly (KeyValue & KeyValueWrite)[];
-  readonly rest: Buffer;
-} {
-  const rows: (KeyValue & KeyValueWrite)[] = [];
-  let rest = stream;
-  for (let row = firstRow(rest); row !== null; row = firstRow(rest)) {
-    rows.push({ op: "put", key: row.key, value: row.value });
-    rest = rest.subarray(row.bytes);
-  }
-  return { rows, rest };
-}
-
-/** Parses the first row of `stream`; null if that row is incomplete. */
-function firstRow(stream: Buffer): (KeyValue & { readonly bytes: number }) | null {
-  const reader = new ByteReader(stream, { fail: undecodable });
-  try {
-    const key = reader.bytes("a row's key");
-    const value = reader.bytes("a row's value");
-    return { key, value, bytes: stream.length - reader.left() };
-  } catch (error) {
-    if (error instanceof StateMachineError && error.code === "UNDECODABLE") {
-      return null;
-    }
-    throw error;
-  }
 }

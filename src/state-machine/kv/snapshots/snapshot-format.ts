@@ -4,6 +4,7 @@ import { ByteReader, ByteWriter } from "../../../utils/bytes.ts";
 import { isSealIntact, sealChunk } from "../../../utils/sealed-chunks.ts";
 import { asBuffer } from "../../bytes.ts";
 import { corruptSnapshot, StateMachineError } from "../../errors.ts";
+import type { RowLayout } from "../../row-stream.ts";
 
 /**
  * A snapshot is a sequence of chunks, each
@@ -23,6 +24,7 @@ import { corruptSnapshot, StateMachineError } from "../../errors.ts";
  */
 export const SNAPSHOT_FORMAT = 1;
 
+export const ROW_LAYOUT: RowLayout = "length-before-key";
 export const CHUNK_HEADER_BYTES = 10;
 /** The smallest allowed chunk size. It fits the header chunk, the end chunk, or part of a row. */
 export const CHUNK_BYTES_MIN = 64;

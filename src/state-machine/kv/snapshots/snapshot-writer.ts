@@ -1,8 +1,9 @@
-import { Buffer } from "node:buffer";
+import type { Buffer } from "node:buffer";
 import type { LogIndex } from "../../../raft/types.ts";
-import { varintBytes, writeVarint } from "../../../utils/bytes.ts";
+import { varintBytes } from "../../../utils/bytes.ts";
 import { FORMAT_VERSION_VALUE_FILES } from "../../../model/format-versions.ts";
 import type { KeyValue, KeyValueView } from "../../../model/key-value.ts";
+import { RowEncoder } from "../../row-stream.ts";
 import type { SnapshotOptions } from "../../types.ts";
 import { TABLE_CHECKPOINTS } from "../rows/layout.ts";
 import { plainRowSteps } from "./plain-rows.ts";
@@ -12,6 +13,7 @@ import {
   CHUNK_HEADER_BYTES,
   encodeEndChunk,
   encodeHeaderChunk,
+  ROW_LAYOUT,
   sealRowsChunk,
 } from "./snapshot-format.ts";
 
@@ -85,38 +87,25 @@ function rowStepsFor(reader: SnapshotOptions["reader"], view: KeyValueView): Row
 
 /** Encodes the rows of a snapshot one after another, and divides the bytes into snapshot chunks. */
 class RowStream {
-  readonly #chunkBytesMax: number;
-  #chunk: Buffer;
-  #filled = CHUNK_HEADER_BYTES;
-  #number = 1;
+  readonly #encoder: RowEncoder;
+  #number = 0;
   #rowCount = 0;
   #streamBytes = 0;
 
   constructor(chunkBytesMax: number) {
-    this.#chunkBytesMax = chunkBytesMax;
-    this.#chunk = Buffer.allocUnsafe(chunkBytesMax);
+    const headerBytes = CHUNK_HEADER_BYTES;
+    this.#encoder = new RowEncoder({ layout: ROW_LAYOUT, headerBytes, chunkBytesMax });
   }
 
-  /**
-   * Appends rows to the snapshot that is being encoded, and yields each chunk that becomes full.
-   */
+  /** Appends rows to the snapshot that is being encoded, and yields the chunks that they fill. */
   *add(rows: readonly KeyValue[]): Generator<Uint8Array, void, void> {
+    this.#rowCount += rows.length;
     for (const { key, value } of rows) {
-      const lengthsBytes = varintBytes(key.length) + varintBytes(value.length);
-      const bytes = lengthsBytes + key.length + value.length;
-      this.#rowCount += 1;
-      this.#streamBytes += bytes;
-      if (this.#filled + bytes < this.#chunkBytesMax) {
-        const chunk = this.#chunk;
-        const at = writeVarint(chunk, writeVarint(chunk, this.#filled, key.length), value.length);
-        chunk.set(key, at);
-        chunk.set(value, at + key.length);
-        this.#filled += bytes;
-      } else {
-        const lengths = Buffer.allocUnsafe(lengthsBytes);
-        writeVarint(lengths, writeVarint(lengths, 0, key.length), value.length);
-        yield* this.#addAcrossChunks([lengths, key, value]);
-      }
+      this.#streamBytes +=
+        varintBytes(key.length) + varintBytes(value.length) + key.length + value.length;
+    }
+    for (const chunk of this.#encoder.add(rows)) {
+      yield this.#seal(chunk);
     }
   }
 
@@ -125,35 +114,22 @@ class RowStream {
    * one.
    */
   takeChunk(): Uint8Array {
-    const chunk = sealRowsChunk(this.#chunk.subarray(0, this.#filled), this.#number);
-    this.#number += 1;
-    this.#chunk = Buffer.allocUnsafe(this.#chunkBytesMax);
-    this.#filled = CHUNK_HEADER_BYTES;
-    return chunk;
+    return this.#seal(this.#encoder.take());
   }
 
   *finish(): Generator<Uint8Array, void, void> {
-    if (this.#filled > CHUNK_HEADER_BYTES) {
+    if (!this.#encoder.isEmpty) {
       yield this.takeChunk();
     }
     yield encodeEndChunk({
-      number: this.#number,
+      number: this.#number + 1,
       rowCount: this.#rowCount,
       streamBytes: this.#streamBytes,
     });
   }
 
-  *#addAcrossChunks(parts: readonly Uint8Array[]): Generator<Uint8Array, void, void> {
-    for (const part of parts) {
-      for (let at = 0; at < part.length; ) {
-        const taken = Math.min(part.length - at, this.#chunkBytesMax - this.#filled);
-        this.#chunk.set(part.subarray(at, at + taken), this.#filled);
-        at += taken;
-        this.#filled += taken;
-        if (this.#filled === this.#chunkBytesMax) {
-          yield this.takeChunk();
-        }
-      }
-    }
+  #seal(chunk: Buffer): Uint8Array {
+    this.#number += 1;
+    return sealRowsChunk(chunk, this.#number);
   }
 }
