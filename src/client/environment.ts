@@ -60,7 +60,10 @@ export interface Credentials {
   readonly token?: string | undefined;
 }
 
-export function createEnvironment(options: Credentials): ClientEnvironment {
+export function createEnvironment(
+  options: Credentials,
+  silenceMaxMs: number = SILENCE_MAX_MS,
+): ClientEnvironment {
   return {
     clock: {
       now: () => performance.now(),
@@ -72,15 +75,19 @@ export function createEnvironment(options: Credentials): ClientEnvironment {
       },
     },
     random: Math.random,
-    open: (address) => openMemberChannel(address, options),
+    open: (address) => openMemberChannel(address, options, silenceMaxMs),
   };
 }
 
-function openMemberChannel(address: string, { security, token }: Credentials): MemberChannel {
+function openMemberChannel(
+  address: string,
+  { security, token }: Credentials,
+  silenceMaxMs: number,
+): MemberChannel {
   const channel = openChannel(address, {
     isShared: false,
     answerBytesMax: ANSWER_BYTES_MAX,
-    silenceMaxMs: SILENCE_MAX_MS,
+    silenceMaxMs,
     security,
   });
   return {

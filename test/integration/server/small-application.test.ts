@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { connect } from "../../../src/client/index.ts";
+import { checkConnectOptions, connect } from "../../../src/client/connect.ts";
+import { createEnvironment } from "../../../src/client/environment.ts";
+import { MemberClient } from "../../../src/client/member-client.ts";
 import { CLIENT } from "../../../src/gen/methods.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 import { newFolder, startNode } from "../../support/test-members.ts";
@@ -15,6 +17,11 @@ import { bootstrap, TestClient } from "./grpc-client.ts";
 import { readAndStay } from "./open-response.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
+/**
+ * On a busy machine, the largest commands keep a member silent for many seconds. A client that gave
+ * up would repeat its command, and large results are not kept for that.
+ */
+const PATIENCE_MS = 600_000;
 /** This is a definition as tsc compiles it to CommonJS. */
 const MODULE = `
 Object.defineProperty(exports, "__esModule", { value: true });
@@ -69,13 +76,15 @@ async function startMember({ args, wrapper }: Record<"args" | "wrapper", readonl
   symlinkSync(ROOT, join(folder, "product"));
   writeFileSync(join(folder, "app.cjs"), MODULE);
   const memory = args.some((arg) => arg.startsWith("--memory")) ? [] : ["--memory-limit-mb=256"];
+  const patience = `--request-timeout-ms=${PATIENCE_MS}`;
   const node = await startNode({
     folder,
     wrapper,
-    args: [`--state-machine=${join(folder, "app.cjs")}`, ...memory, ...args],
+    args: [`--state-machine=${join(folder, "app.cjs")}`, patience, ...memory, ...args],
   });
   const admin = new TestClient(node.addresses.admin);
-  const client = connect([node.addresses.client], { timeoutMs: 600_000 });
+  const options = checkConnectOptions([node.addresses.client], { timeoutMs: PATIENCE_MS });
+  const client = new MemberClient(options, createEnvironment(options, PATIENCE_MS));
   onTestFinished(() => [admin, client].forEach((one) => one.close()));
   await bootstrap(admin);
   const session = client.session();
