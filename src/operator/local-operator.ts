@@ -5,7 +5,8 @@ import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
-import { onAbort } from "../utils/on-abort.ts";
+import { errorText } from "../utils/thrown.ts";
+import { WakeableSleep } from "../utils/wakeable-sleep.ts";
 import { AdminError } from "./admin/admin-client.ts";
 import type { AdminApi } from "./admin/admin-client.ts";
 import { ClusterReconciler } from "./reconcile/cluster-reconciler.ts";
@@ -18,6 +19,7 @@ import { LocalRestores } from "./local-host/local-restores.ts";
 import { LocalRotation } from "./local-host/local-rotation.ts";
 import { LocalStore } from "./local-host/local-store.ts";
 import { LocalUsers } from "./local-host/local-users.ts";
+import { watchState } from "./local-host/state-watch.ts";
 import { runRulesLoop, runUserLoop } from "./local-host/user-loop.ts";
 import { UserAdminClient } from "./admin/user-admin.ts";
 import { RulesReconciler } from "./users/rules-reconciler.ts";
@@ -43,8 +45,8 @@ export interface LocalOperatorDependencies {
 }
 
 /**
- * The interval between reconciles. Polling is needed because other programs may change the
- * resource, and nodes send no notifications.
+ * The interval between reconciles while nothing is reported. A change of the resource and the exit
+ * of a process wake the operator at once, but nodes do not report that they have lost their leader.
  */
 const LOOK_EVERY_MS = 500;
 const PROGRESS_MS = 150;
@@ -64,16 +66,14 @@ export class LocalOperator {
   readonly #reconciler: ClusterReconciler;
   #users: UserReconciler | null = null;
   #rules: RulesReconciler | null = null;
-  /** Ends the sleep between two reconciles early. */
-  #wake: () => void = () => undefined;
-  #isRung = false;
+  readonly #pause = new WakeableSleep();
   #areUsersAwaited = false;
 
   constructor(options: LocalOperatorOptions, dependencies: LocalOperatorDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
     this.#folder = clusterFolder(options.root, options.key);
-    this.#host = new LocalHost(options, { ...dependencies, changed: () => this.#ring() });
+    this.#host = new LocalHost(options, { ...dependencies, changed: () => this.#pause.wake() });
     this.#reconciler = new ClusterReconciler(
       {
         defaultImage: LOCAL_IMAGE,
@@ -132,6 +132,7 @@ export class LocalOperator {
   }
 
   async #loop(signal: AbortSignal): Promise<"stopped" | "deleted"> {
+    using _watch = this.#watchRequests();
     let failures = 0;
     while (!signal.aborted) {
       let delayMs = LOOK_EVERY_MS;
@@ -158,9 +159,34 @@ export class LocalOperator {
           retryInMs: delayMs,
         });
       }
-      await this.#sleep(delayMs, signal);
+      await this.#pause.sleep(delayMs, signal);
     }
     return "stopped";
+  }
+
+  /**
+   * Wakes the operator when another program changes the resource or asks for a rollout. Its own
+   * writes must not wake it, or a status that keeps changing would leave it no pause.
+   */
+  #watchRequests(): Disposable {
+    const store = new LocalStore({ folder: this.#folder });
+    let known = "";
+    const compare = async (): Promise<void> => {
+      const { resource, rollout } = await store.read();
+      const request = JSON.stringify([{ ...resource?.metadata, resourceVersion: "" }, rollout]);
+      if (request !== known) {
+        known = request;
+        this.#pause.wake();
+      }
+    };
+    return watchState(this.#folder, {
+      // The reconcile reads the file too, and reports why that fails.
+      changed: () => void compare().catch(() => this.#pause.wake()),
+      failed: (error) =>
+        this.#dependencies.logger.warn("the state file cannot be watched, so it is polled", {
+          reason: errorText(error),
+        }),
+    });
   }
 
   #createAdmissions(): AdmissionHost {
@@ -194,8 +220,8 @@ export class LocalOperator {
     const host = new LocalUsers({ folder, host: this.#host, event });
     const clusters = new SharedClusters({ host, certificates, admin, nowMs });
     const users = new UserAdminClient();
-    const onCreated = (): void => this.#ring();
-    const rules = new RulesReconciler({ clusters, users, onChanged: () => this.#ring() });
+    const onCreated = (): void => this.#pause.wake();
+    const rules = new RulesReconciler({ clusters, users, onChanged: () => this.#pause.wake() });
     this.#rules = rules;
     const reconciler = new UserReconciler({
       host,
@@ -236,33 +262,5 @@ export class LocalOperator {
     for (const path of paths.filter((one) => one !== secrets)) {
       await rm(path, { recursive: true, force: true });
     }
-  }
-
-  #ring(): void {
-    this.#isRung = true;
-    this.#wake();
-  }
-
-  /**
-   * Sleeps until the delay has passed, a change to the local cluster is reported, or the signal
-   * aborts. A change that was reported right before the call ends the sleep at once. The timer
-   * keeps the process alive on purpose, because the process exists to run the cluster.
-   */
-  #sleep(delayMs: number, signal: AbortSignal): Promise<void> {
-    if (this.#isRung || signal.aborted) {
-      this.#isRung = false;
-      return Promise.resolve();
-    }
-    return new Promise((resolve) => {
-      const wake = (): void => {
-        clearTimeout(timer);
-        listening[Symbol.dispose]();
-        this.#isRung = false;
-        resolve();
-      };
-      const timer = setTimeout(wake, delayMs);
-      const listening = onAbort(signal, wake);
-      this.#wake = wake;
-    });
   }
 }

@@ -1,5 +1,6 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { LocalStore } from "../../../operator/local-host/local-store.ts";
+import { watchState } from "../../../operator/local-host/state-watch.ts";
+import { WakeableSleep } from "../../../utils/wakeable-sleep.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
@@ -12,6 +13,7 @@ import { announceShrinking } from "./local-shrinking.ts";
 import { scaled } from "./local-replicas.ts";
 import { resultLine } from "../shell/result.ts";
 
+/** How often the state file is read if no change is reported, as on a network file system. */
 const POLL_MS = 200;
 
 /**
@@ -50,11 +52,15 @@ export async function localScale(context: CommandContext): Promise<ExitCode> {
  * Waits until the cluster is Ready with its new size. @throws CliError with the reason for the
  * delay after the timeout.
  */
-async function untilScaled(context: CommandContext, { key }: LocalCluster): Promise<void> {
+async function untilScaled(context: CommandContext, { key, folder }: LocalCluster): Promise<void> {
   const root = rootFolder(context.command, context.environment);
   const seconds = timeoutSeconds(context.command);
   const endMs = context.clock.now() + seconds * 1000;
+  const pause = new WakeableSleep();
+  const wake = (): void => pause.wake();
+  using _watch = watchState(folder, { changed: wake, failed: wake });
   for (;;) {
+    context.signal.throwIfAborted();
     const cluster = await readCluster(root, key);
     if (cluster === null) {
       throw new CliError(`${key.name} was deleted meanwhile`, EXIT_CODE.failure);
@@ -71,6 +77,6 @@ async function untilScaled(context: CommandContext, { key }: LocalCluster): Prom
         EXIT_CODE.unavailable,
       );
     }
-    await sleep(POLL_MS, undefined, { signal: context.signal });
+    await pause.sleep(POLL_MS, context.signal);
   }
 }
