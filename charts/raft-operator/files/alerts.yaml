@@ -33,7 +33,7 @@ groups:
       - alert: RaftMemberDown
         # The second half sees a member that others can connect to, but that cannot serve. Without
         # any leader no member can, and RaftClusterUnavailable says so once. Diverged and damaged
-        # members have alerts of their own.
+        # members have alerts of their own. A pod in term 0 is still waiting to become a member.
         expr: |
           max by (namespace, raftcluster, peer) (raft_peer_connected) == 0
             or
@@ -42,7 +42,7 @@ groups:
               and on (namespace, raftcluster)
             raft_has_leader == 1
               unless on (namespace, raftcluster, pod)
-            (raft_alarm{alarm="CORRUPT"} == 1 or raft_storage_damage_permanent == 1)
+            (raft_alarm{alarm="CORRUPT"} == 1 or raft_storage_damage_permanent == 1 or raft_term == 0)
           )
         for: 5m
         labels:
@@ -61,9 +61,10 @@ groups:
             directions. Do not restart another member meanwhile.{{ end }}
           runbook_url: docs/reference/alerts.md#raftmemberdown
       - alert: RaftMemberBehind
-        # Compares with the past, because the members are scraped at different moments.
+        # Compares with the past, because the members are scraped at different moments. A pod in
+        # term 0 is still waiting to become a member.
         expr: |
-          raft_applied_index
+          (raft_applied_index unless raft_term == 0)
             < on (namespace, raftcluster) group_left ()
           max by (namespace, raftcluster) (raft_commit_index offset 5m)
         for: 10m

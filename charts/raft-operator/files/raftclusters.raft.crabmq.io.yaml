@@ -1975,6 +1975,24 @@ spec:
                     message:
                       description: Why the member did not join.
                       type: string
+                upcomingPods:
+                  description: The pods that a scale-up has started before it adds their members. The field exists only while the cluster grows.
+                  type: array
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    required: [ordinal]
+                    properties:
+                      ordinal:
+                        description: The ordinal of the pod.
+                        type: integer
+                        format: int32
+                      volumeUID:
+                        description: The uid of the claim that was created for the pod. No other claim is deleted if the scale-up is cancelled.
+                        type: string
+                      cancelled:
+                        description: True while the pod and its claim are being deleted.
+                        type: boolean
                 replacements:
                   description: What the operator remembers in order to decide which members it replaces.
                   type: object

@@ -136,8 +136,8 @@ export interface AddMemberOperation {
   readonly storeID?: string;
   /**
    * The uid of the volume that already existed at the new member's pod ordinal when the operator
-   * began to add the member. That volume may hold a user's data, so undoing the addition does not
-   * delete it unless the node has reported it as empty.
+   * began to add the member. That volume may hold a user's data, so it is only deleted if the node
+   * has reported it as empty and the addition has to begin again.
    */
   readonly volumeUID?: string;
   /**
@@ -225,6 +225,15 @@ export interface JoinTimeoutStatus {
   readonly attempts: number;
   readonly retryAt: string;
   readonly message: string;
+}
+
+/** A pod that a scale-up starts before it begins to add the pod's member. */
+export interface UpcomingPod {
+  readonly ordinal: number;
+  /** The uid of the volume that was created for the pod. No other volume is deleted with it. */
+  readonly volumeUID?: string;
+  /** True once the pod and its volume have to go. */
+  readonly cancelled?: boolean;
 }
 
 /** The volumes that the members are being moved to. A field is absent if any value will do. */
@@ -618,6 +627,7 @@ export interface RaftClusterStatus {
   /** The operator that manages this resource, and when it last reported that it is running. */
   readonly operator?: { readonly name: string; readonly seenAt: string };
   readonly joinTimeout?: JoinTimeoutStatus;
+  readonly upcomingPods?: readonly UpcomingPod[];
   readonly replacements?: ReplacementsStatus;
   readonly move?: MoveStatus;
   readonly recovery?: RecoveryStatus;

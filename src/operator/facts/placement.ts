@@ -60,6 +60,11 @@ export function strandingSentence({
     : `${pod.name} is not restarted, because it could not be scheduled again: ${pod.whyStrandedByRestart}`;
 }
 
+/** Whether a pod has a Kubernetes node. Where there is no scheduler, a pod only has to exist. */
+export function hasPlace(pod: PodObservation | undefined): boolean {
+  return pod?.terminating === false && (pod.machine !== null || pod.isCounted === undefined);
+}
+
 /** Returns true if the scheduler finds no place for a pod. Its reason begins the pod's problem. */
 export function isUnschedulable({ problem }: { readonly problem: string | null }): boolean {
   return problem?.startsWith("Unschedulable") === true;

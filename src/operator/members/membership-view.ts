@@ -7,6 +7,7 @@ import type {
   RaftClusterSpec,
   ReplacementsStatus,
   ClusterEvent,
+  UpcomingPod,
 } from "../crd/api-types.ts";
 import { MEMBERS_MAX } from "../crd/api-types.ts";
 import type { AssignedNodeStatus, NodeMember, NodeStatus } from "../admin/admin-client.ts";
@@ -88,6 +89,7 @@ export class MembershipView {
   readonly tooOld: string | null;
   readonly operation: MembershipOperation | null;
   readonly joinTimeout: JoinTimeoutStatus | null;
+  readonly upcomingPods: readonly UpcomingPod[];
   readonly replaceRequest: ReplaceRequest | null;
   readonly replacements: ReplacementsStatus;
   readonly volumeChange: VolumeChange | null;
@@ -132,6 +134,7 @@ export class MembershipView {
         ? null
         : status.operation;
     this.joinTimeout = status.joinTimeout ?? null;
+    this.upcomingPods = status.upcomingPods ?? [];
     this.replaceRequest = replaceRequestOf(cluster);
     this.replacements = status.replacements ?? {};
     this.volumeChange = volumeChangeOf(facts);

@@ -14,6 +14,7 @@ import { continueRemoval, startRemoval, victimOf } from "./scale-in.ts";
 import { continueAddition, resumeAddition, startAddition } from "./scale-out.ts";
 import { keepsClientsOut } from "../crd/admission.ts";
 import { whyExtraMemberStays } from "./spread.ts";
+import { clearCancelledPods } from "./upcoming-pods.ts";
 
 /**
  * Decides the next step of changing the members. Only one membership change runs at a time: the
@@ -25,7 +26,7 @@ export function decideMembership(facts: PlanFacts): MembershipDecision {
   if (view === null) {
     return withoutView(facts);
   }
-  const decision = decide(view);
+  const decision = withCleanUp(decide(view), clearCancelledPods(view, facts));
   // A new member would serve clients at once, because its empty volume is never barred.
   if (decision.kind !== "idle" && keepsClientsOut(facts.observation.admission)) {
     return waitIn(null, "the members are changed once the clients have been admitted");
@@ -33,6 +34,15 @@ export function decideMembership(facts: PlanFacts): MembershipDecision {
   return decision.kind === "act" && !view.isSettled
     ? waitIn(decision.phase, `${decision.message}; waiting until the leader's member list is final`)
     : decision;
+}
+
+/** Cancelled pods hold up no other change, but the cluster is not at rest until they are gone. */
+function withCleanUp(
+  change: MembershipDecision,
+  cleanUp: MembershipDecision | null,
+): MembershipDecision {
+  const isDue = change.kind === "idle" || (change.kind !== "act" && cleanUp?.kind === "act");
+  return isDue ? (cleanUp ?? change) : change;
 }
 
 function withoutView({ observation, assessment }: PlanFacts): MembershipDecision {

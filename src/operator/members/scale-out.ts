@@ -3,7 +3,7 @@ import type { AssignedNodeStatus } from "../admin/admin-client.ts";
 import type { AddMemberOperation } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { quantityValue } from "../crd/schema.ts";
-import { actIn, blockedBy } from "./decision.ts";
+import { actIn, blockedBy, waitIn } from "./decision.ts";
 import type { MembershipDecision } from "./decision.ts";
 import { releaseDeletedClaim } from "./delete-volume.ts";
 import { blockedIfOverdue, bringIn, promote } from "./learner.ts";
@@ -45,12 +45,17 @@ export function startAddition(view: MembershipView): MembershipDecision {
   if (volume?.terminating === true) {
     return releaseDeletedClaim(view, volume, null);
   }
+  const upcoming = view.upcomingPods.find((pod) => pod.ordinal === ordinal);
+  if (upcoming?.cancelled === true) {
+    return waitIn(null, `waiting until the earlier ${name} and its volume are gone`);
+  }
+  const isOlder = volume !== null && volume.uid !== upcoming?.volumeUID;
   const nodeId = view.highestNodeId + 1;
   return reserve(view, {
     type: "AddMember",
     nodeID: String(nodeId),
     ordinal,
-    ...(volume === null ? {} : { volumeUID: volume.uid }),
+    ...(isOlder && { volumeUID: volume.uid }),
     startedAt: rfc3339(view.nowMs),
   });
 }

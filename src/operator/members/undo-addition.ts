@@ -100,11 +100,11 @@ function deletePodAndVolume(
     return view.waitUntilGone(ordinal, { phase: "RollingBack", message });
   }
   const volume = view.volumeAt(ordinal);
-  // When the addition of a member is undone, its volume is only deleted if it was created for that
-  // member (its uid differs from the one recorded when the addition began) or the node has reported
-  // it as empty (only then is a store id recorded). Any other volume existed before the addition
-  // began and may hold a user's data.
-  const isOwn = storeID !== undefined || volume?.uid !== volumeUID;
+  // A volume that existed before the addition began may hold a user's data, so a cancelled
+  // scale-up keeps it. If the member is still wanted, its next attempt needs a new volume, and an
+  // older one goes if the node has reported it as empty. Only then is a store id recorded.
+  const isStillWanted = view.target > view.voters.length;
+  const isOwn = volume?.uid !== volumeUID || (storeID !== undefined && isStillWanted);
   return volume === null || !isOwn
     ? null
     : deleteVolume(volume, {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { judge, type Verdicts } from "../verdicts/judge.ts";
 import { type BackoffOptions, exponentialMs } from "../../utils/backoff.ts";
 import { assertNever } from "../../utils/assert.ts";
@@ -31,6 +32,8 @@ import { planRoll } from "./roll.ts";
 import { transferFrom } from "../members/scale-in.ts";
 import { isPlacingMember } from "../members/kept-out.ts";
 import { miscountedPods } from "../members/spread.ts";
+import { nextUpcomingPods } from "../members/upcoming-pods.ts";
+import { scalingPauseMs } from "./pace.ts";
 import { volumeChangeOf } from "../members/volume-change.ts";
 import type { MembershipIntent } from "../members/intent.ts";
 import type { Step, StepKind, WaitReason, WorkloadTarget } from "./step.ts";
@@ -194,12 +197,7 @@ function decide(facts: Facts): Step {
   const recordedClass = observation.cluster.status?.replacements?.volumeChange?.storageClassName;
   const newClass = volumeChangeOf(facts)?.record.storageClassName;
   if (newClass !== undefined && recordedClass === undefined) {
-    const status = statusOf(facts, null);
-    return {
-      kind: "recordVolumeChange",
-      status,
-      events: statusEvents(observation.cluster, status),
-    };
+    return { kind: "recordVolumeChange", ...presentStatus(facts) };
   }
   // Volumes are resized first, because everything else may be waiting for space on a full volume.
   const resize = isSkipped("resizeVolume") ? null : planResize(observation);
@@ -229,6 +227,9 @@ function decide(facts: Facts): Step {
   if ((observation.missingCredentials ?? []).length > 0) {
     return ensureStep(facts) ?? wait(facts, "Undecided");
   }
+  if (!isSkipped("recordUpcomingPods") && haveUpcomingPodsChanged(facts)) {
+    return { kind: "recordUpcomingPods", ...presentStatus(facts) };
+  }
   const roll = (): Step | null => (isSkipped("deletePod") ? null : planRoll(facts));
   // The marks come before every step that makes the scheduler place a new volume.
   const miscounted = isSkipped("setCounted") ? [] : miscountedPods(facts);
@@ -242,6 +243,17 @@ function decide(facts: Facts): Step {
     roll() ??
     decideIdentity(facts);
   return isPlacingMember(facts) && startsVolume(step, facts) ? wait(facts, "Scaling") : step;
+}
+
+function presentStatus(facts: Facts): Pick<StatusUpdate, "status" | "events"> {
+  const status = statusOf(facts, null);
+  return { status, events: statusEvents(facts.observation.cluster, status) };
+}
+
+/** An older CRD drops the list from the status. The pods then start one at a time. */
+function haveUpcomingPodsChanged(facts: Facts): boolean {
+  const listed = facts.observation.cluster.status?.upcomingPods;
+  return listed !== undefined && !isDeepStrictEqual(listed, nextUpcomingPods(facts) ?? []);
 }
 
 /** Whether a step makes the StatefulSet create a volume that is spread against the members. */
@@ -398,7 +410,8 @@ function withoutRecovery(facts: Facts): Facts {
   return { ...facts, observation: { ...facts.observation, cluster: { ...cluster, status } } };
 }
 
-function wait({ context, observation }: Facts, reason: WaitReason): Wait {
+function wait(facts: Facts, reason: WaitReason): Wait {
+  const { context, observation } = facts;
   const quiet: readonly WaitReason[] = [
     "Steady",
     "Paused",
@@ -408,8 +421,10 @@ function wait({ context, observation }: Facts, reason: WaitReason): Wait {
   ];
   const { steadyRequeueMs, progressRequeueMs } = context.defaults;
   const isRestoring = reason !== "Paused" && activeRestore(observation.cluster) !== null;
-  const requeueAfterMs =
-    quiet.includes(reason) && !isRestoring ? steadyRequeueMs : progressRequeueMs;
+  const isScaling =
+    reason === "Scaling" || observation.cluster.status?.operation?.type === "Bootstrap";
+  const busyMs = isScaling ? scalingPauseMs(facts, progressRequeueMs) : progressRequeueMs;
+  const requeueAfterMs = quiet.includes(reason) && !isRestoring ? steadyRequeueMs : busyMs;
   return { kind: "wait", requeueAfterMs: reason === "NotOurs" ? null : requeueAfterMs, reason };
 }
 

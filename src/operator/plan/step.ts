@@ -90,6 +90,8 @@ export type Step =
   | ({ readonly kind: "reserveReplacement" } & StatusStep)
   /** Records that the members move to another StorageClass, before the StatefulSet gets it. */
   | ({ readonly kind: "recordVolumeChange" } & StatusStep)
+  /** Records which pods a scale-up starts early or takes back, before the StatefulSet does so. */
+  | ({ readonly kind: "recordUpcomingPods" } & StatusStep)
   /** Updates the details of the membership change in progress in the resource's status. */
   | ({ readonly kind: "amendOperation" } & StatusStep)
   /** Removes the membership change from the status, because it is complete or has been undone. */

@@ -1,24 +1,24 @@
-import type { MemberStatus, OperationStatus } from "../crd/api-types.ts";
+import type { MemberStatus } from "../crd/api-types.ts";
 import { isSuspended } from "../crd/api-types.ts";
 import { activeRestore } from "../crd/restore.ts";
 import { fallsShort } from "../members/assess.ts";
 import { discoverySize } from "../members/identity.ts";
-import { majorityOf, type MembershipView, type PlanFacts } from "../members/membership-view.ts";
+import { majorityOf, type PlanFacts } from "../members/membership-view.ts";
 import { isMemberless } from "../members/memberless.ts";
-import { lowestNeededOrdinal, ordinalsToRead, rangeOf } from "../members/ordinals.ts";
+import { lowestNeededOrdinal, rangeOf } from "../members/ordinals.ts";
 import { podsDuring } from "../members/restore-places.ts";
-import { leavesOrdinal } from "../members/scale-out.ts";
+import { incomingOrdinals, neededOrdinals } from "../members/needed-ordinals.ts";
 
 /**
  * Returns the size of the StatefulSet, which is the highest ordinal that needs a pod, plus one.
- * Each member needs a pod, and so does a member that is being added. The size only shrinks while
- * there is a leader with a healthy quorum, and never below a member's ordinal. This also corrects a
- * StatefulSet that somebody has scaled by hand.
+ * Each member needs a pod, and so do the members that are being added or come next. The size only
+ * shrinks while there is a leader with a healthy quorum, and never below a member's ordinal. This
+ * also corrects a StatefulSet that somebody has scaled by hand.
  */
 export function workloadSize(facts: PlanFacts): number {
-  const { observation, assessment, view } = facts;
+  const { observation } = facts;
   const { cluster, workload } = observation;
-  const { operation, clusterID } = cluster.status ?? {};
+  const { operation, clusterID, upcomingPods = [] } = cluster.status ?? {};
   if (isSuspended(cluster.spec)) {
     return 0;
   }
@@ -33,9 +33,8 @@ export function workloadSize(facts: PlanFacts): number {
     return Math.max(discoverySize(observation), operation.ordinal + 1);
   }
   const ordinals = [
-    ...assessment.members.map(({ ordinal }) => ordinal),
-    ...(operation === undefined ? [] : ordinalsOf(operation, view)),
-    ...(assessment.members.length === 0 ? [] : ordinalsToRead(observation)),
+    ...neededOrdinals(facts),
+    ...upcomingPods.flatMap(({ ordinal, cancelled }) => (cancelled === true ? [] : [ordinal])),
   ];
   const size =
     ordinals.length === 0
@@ -51,7 +50,7 @@ export function workloadSize(facts: PlanFacts): number {
  */
 export function workloadFirstOrdinal(facts: PlanFacts): number | undefined {
   const { cluster, workload, pods } = facts.observation;
-  const { abandoned, operation } = cluster.status ?? {};
+  const { abandoned } = cluster.status ?? {};
   if (abandoned === undefined) {
     return undefined;
   }
@@ -62,7 +61,7 @@ export function workloadFirstOrdinal(facts: PlanFacts): number | undefined {
   if (restore !== null) {
     return podsDuring(restore, facts.observation).firstOrdinal;
   }
-  const incoming = operation === undefined ? [] : ordinalsOf(operation, facts.view);
+  const incoming = incomingOrdinals(facts);
   const first = Math.min(lowestNeededOrdinal(facts), ...incoming.filter((ordinal) => ordinal >= 0));
   if (mayShrink(facts) || workload?.size === 0) {
     return first;
@@ -78,14 +77,6 @@ export function workloadFirstOrdinal(facts: PlanFacts): number | undefined {
 function mayShrink({ view, assessment }: PlanFacts): boolean {
   const { healthyVoters, required } = assessment.quorum;
   return view !== null && view.isSettled && healthyVoters >= required;
-}
-
-function ordinalsOf(operation: OperationStatus, view: MembershipView | null): readonly number[] {
-  const isLeft =
-    view !== null &&
-    (operation.type === "RemoveMember" ||
-      (operation.type === "AddMember" && leavesOrdinal(view, operation)));
-  return isLeft ? [] : [operation.ordinal];
 }
 
 /**

@@ -90,6 +90,7 @@ async function execute(
     case "reserveRemoval":
     case "reserveReplacement":
     case "recordVolumeChange":
+    case "recordUpcomingPods":
     case "amendOperation":
     case "endOperation":
     case "reserveRecovery":

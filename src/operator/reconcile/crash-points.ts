@@ -6,6 +6,7 @@ const ACTING_KINDS = [
   "addFinalizer",
   "recordTls",
   "recordVolumeChange",
+  "recordUpcomingPods",
   "ensure",
   "reserveBootstrap",
   "bootstrap",

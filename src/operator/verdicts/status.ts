@@ -15,6 +15,7 @@ import { isSuspended } from "../crd/api-types.ts";
 import { openMove } from "../members/move.ts";
 import { maySkipOrdinals } from "../members/ordinals.ts";
 import { replacementRecords } from "../members/replacement-records.ts";
+import { nextUpcomingPods } from "../members/upcoming-pods.ts";
 import { selectorText } from "../crd/names.ts";
 import { keptMetricsKey } from "../crd/metrics-key.ts";
 import { assignedPods } from "../members/identity.ts";
@@ -65,6 +66,7 @@ export function computeStatus(
   const operation = operationOf(verdicts);
   const { joinTimeout } = before;
   const replacements = replacementRecords(verdicts);
+  const upcomingPods = nextUpcomingPods(verdicts);
   const move = openMove(verdicts);
   const tls = nextRecord(observation);
   const auth = authRecord(observation);
@@ -118,6 +120,7 @@ export function computeStatus(
       ? {}
       : { operator: { name: context.operator, seenAt: rfc3339(nowMs) } }),
     ...(joinTimeout?.generation === cluster.metadata.generation ? { joinTimeout } : {}),
+    ...(upcomingPods === undefined ? {} : { upcomingPods }),
     ...(replacements === null ? {} : { replacements }),
     ...(move === null ? {} : { move }),
     ...(before.recovery === undefined ? {} : { recovery: before.recovery }),

@@ -98,10 +98,23 @@ tests:
         values: 1+0x9 0+0x20
       - series: raft_storage_damage_permanent{raftcluster="diverged", pod="damaged"}
         values: 0+0x9 1+0x20
+      # During a scale-up, this pod waits for an earlier member to catch up.
+      - series: raft_can_serve{raftcluster="growing", pod="growing-4"}
+        values: 0+0x30
+      - series: raft_term{raftcluster="growing", pod="growing-4"}
+        values: 0+0x30
+      - series: raft_applied_index{raftcluster="growing", pod="growing-4"}
+        values: 0+0x30
+      - series: raft_has_leader{raftcluster="growing", pod="growing-0"}
+        values: 1+0x30
+      - series: raft_commit_index{raftcluster="growing", pod="growing-0"}
+        values: 100+10x30
       # The members of an older release do not have raft_can_serve.
       - series: raft_has_leader{raftcluster="old", pod="old-0"}
         values: 1+0x30
     alert_rule_test:
+      - alertname: RaftMemberBehind
+        eval_time: 25m
       - alertname: RaftMemberDown
         eval_time: 14m
       - alertname: RaftMemberDown

@@ -332,6 +332,7 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
     startedAt: "x",
   },
   operator: { name: "x", seenAt: "x" },
+  upcomingPods: [{ ordinal: 4, volumeUID: "uid", cancelled: true }],
   joinTimeout: { generation: 1, attempts: 1, retryAt: "x", message: "x" },
   replacements: {
     unreachable: [{ nodeID: "1", time: "x" }],

@@ -30,6 +30,7 @@ interface Assigned {
  *   their members was replaced, or after their member was removed in order to be replaced.
  * - `roll-keeps-quorum`: a rolling restart never stops a majority.
  * - `retained-volume-kept`: volumes that the policy retains are not deleted.
+ * - `cancel-spares-data`: a cancelled scale-up deletes no waiting claim that a node has used.
  * - `gone-with-its-pods`: when the resource is gone, its pods are gone too.
  * - `reserved-ids-kept`: an id that a status has reserved stays reserved.
  * - `replaced-in-one-change`: a lost voter is removed in the change that adds its replacement.
@@ -130,6 +131,13 @@ export class OperatorChecks implements Check {
     }
     const { whenScaled } = seen.spec.storage.retentionPolicy;
     const operation = seen.status?.operation;
+    const isUpcoming = seen.status?.upcomingPods?.some(({ ordinal }) => ordinal === claim.ordinal);
+    if (isUpcoming === true && nodeId !== null && seen.metadata.deletionTimestamp === undefined) {
+      this.#violate(
+        "cancel-spares-data",
+        `an operator deletes ${claim.name} as unused, although node ${nodeId} has run on it`,
+      );
+    }
     const cause = operation?.type === "RemoveMember" ? operation.cause : undefined;
     if (cause !== undefined && !claim.isTerminating) {
       this.#simulation.coverage.add("volumesReplaced");

@@ -22,8 +22,10 @@ describe("the pod disruption budget", () => {
   it("is tightened before a member comes, and relaxed once it votes", async () => {
     const world = await startCluster(1);
 
-    expect(await budgets(world, 3)).toEqual(["1 of 1", "2 of 2", "3 of 3", "2 of 3"]);
-    expect(await budgets(world, 5)).toEqual(["2 of 3", "3 of 4", "4 of 5", "3 of 5"]);
+    // The second new pod starts early, and counts only once its member is being added.
+    const [toThree, toFive] = [await budgets(world, 3), await budgets(world, 5)];
+    expect(toThree).toEqual(["1 of 1", "2 of 2", "2 of 3", "3 of 3", "2 of 3"]);
+    expect(toFive).toEqual(["2 of 3", "3 of 4", "3 of 5", "4 of 5", "3 of 5"]);
   });
 
   it("is tightened before a member goes, and relaxed once its pod is gone", async () => {
