@@ -1,6 +1,7 @@
 import type { Scenario } from "./scenario.ts";
 import { API_SERVER_OUTAGE } from "./scenarios/api-server-outage.ts";
 import { BLOCKED_SCALING } from "./scenarios/blocked-scaling.ts";
+import { CANCELLED_SCALE_UP } from "./scenarios/cancelled-scale-up.ts";
 import { CLIENT_ROLL } from "./scenarios/client-roll.ts";
 import { CLOUD_BUCKETS, LARGE_BACKUPS } from "./scenarios/cloud-buckets.ts";
 import {
@@ -18,6 +19,7 @@ import { DNS_OUTAGE } from "./scenarios/dns-outage.ts";
 import { DRAINS } from "./scenarios/drains.ts";
 import { EVICTIONS } from "./scenarios/evictions.ts";
 import { EXIT_REASONS } from "./scenarios/exit-reasons.ts";
+import { FAILOVER_GAP } from "./scenarios/failover-gap.ts";
 import { FULL_SAMPLE } from "./scenarios/full-sample.ts";
 import { GITOPS_PAGE } from "./scenarios/gitops-page.ts";
 import { IDENTITY } from "./scenarios/identity.ts";
@@ -70,6 +72,7 @@ import { S3_BACKUPS } from "./scenarios/s3-backups.ts";
 import { SAMPLE } from "./scenarios/sample.ts";
 import { SCALING_AFTER_DELETION } from "./scenarios/scaling-after-deletion.ts";
 import { SCALE_ALL_THE_WAY, SCALE_AND_BACK } from "./scenarios/scaling.ts";
+import { SCALING_SPEED } from "./scenarios/scaling-speed.ts";
 import { SIDECARS } from "./scenarios/sidecars.ts";
 import { SLOW_WEBHOOKS } from "./scenarios/slow-webhooks.ts";
 import { SNAPSHOTS } from "./scenarios/snapshots.ts";
@@ -100,7 +103,7 @@ import { ZONE_SCENARIOS } from "./scenarios/zones.ts";
  * commands of the README and of the installation pages need an empty cluster.
  */
 export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
-  upgrades: [...RELEASE_UPGRADES, OPERATOR_UPGRADE],
+  upgrades: [...RELEASE_UPGRADES, SCALING_SPEED, OPERATOR_UPGRADE],
   smoke: [
     SAMPLE,
     SCALE_AND_BACK,
@@ -132,6 +135,7 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
     SCALING_AFTER_DELETION,
     CLIENT_ROLL,
     BLOCKED_SCALING,
+    CANCELLED_SCALE_UP,
     MEMORY_RESIZE,
     VOLUME_GROWTH,
     SUSPENSION,
@@ -148,6 +152,7 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
     MUTE_FOLLOWER,
     EXIT_REASONS,
     DNS_OUTAGE,
+    FAILOVER_GAP,
   ],
   zones: [...ZONE_SCENARIOS, RESTART_WITHOUT_A_ZONE, ...OTHER_REPLACEMENTS],
   trouble: RANDOM_TROUBLE,

@@ -1,5 +1,4 @@
 import { once } from "node:events";
-import { rm } from "node:fs/promises";
 import { connect } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
 import type { Destination } from "../../../../src/operator/backup/raft-backup.ts";
@@ -11,15 +10,7 @@ import {
   tlsSecretName,
 } from "../../../../src/operator/crd/names.ts";
 import { textAt } from "../../../../src/utils/json.ts";
-import { createTempFolder } from "../../../support/temp-folder.ts";
-import {
-  checkReleasedHistory,
-  NoReleasedBuildError,
-  type Release,
-  RELEASES,
-  SUPPORTED_RELEASE,
-  unpackReleasedSource,
-} from "../../roll/released-build.ts";
+import { RELEASES, SUPPORTED_RELEASE } from "../../roll/released-build.ts";
 import { untilArchive } from "../archives.ts";
 import {
   backUp,
@@ -43,6 +34,7 @@ import {
 } from "../clients.ts";
 import { conditionOf, type PodObject, waitFor } from "../kubernetes.ts";
 import { ANONYMOUS, appName } from "../logins.ts";
+import { missingHistory, type Version, withVersion } from "../released-version.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { Writer } from "../writer.ts";
 
@@ -50,14 +42,6 @@ const REPLICAS = 3;
 const KEYS = "keys";
 const YEARLY = "0 3 1 1 *";
 const ADDED_NAME = "renewed.example";
-/** Two scenarios need the image of 0.7.0, and even a cached build takes half a minute. */
-const loadedImages = new Set<string>();
-
-/** A release's image in the test cluster, and the folder with its chart. */
-interface Version {
-  readonly root: string;
-  readonly image: string;
-}
 
 /** A cluster that a released operator has created, with an archive and an anonymous writer. */
 interface Scene {
@@ -333,40 +317,6 @@ function fromRelease(
         }),
       ),
   };
-}
-
-async function withVersion(
-  { testCluster, step }: ScenarioContext,
-  release: Release,
-  use: (version: Version) => Promise<void>,
-): Promise<void> {
-  check(testCluster !== null, "there is no test cluster to build an image for");
-  const root = await createTempFolder("released-");
-  const image = `localhost/raftcluster:${release.commit.slice(0, 7)}`;
-  try {
-    await step(`the image of ${release.version}`, async () => {
-      await unpackReleasedSource(root, release);
-      if (!loadedImages.has(image)) {
-        await testCluster.buildImage(root, image);
-        loadedImages.add(image);
-      }
-    });
-    await use({ root, image });
-  } finally {
-    await rm(root, { recursive: true });
-  }
-}
-
-async function missingHistory(release: Release): Promise<string | null> {
-  try {
-    await checkReleasedHistory(release);
-    return null;
-  } catch (error) {
-    if (error instanceof NoReleasedBuildError) {
-      return error.message;
-    }
-    throw error;
-  }
 }
 
 /** Waits until the conditions have these reasons. Null stands for a condition that is absent. */

@@ -159,10 +159,29 @@ const CROWDED_ZONE = zoneScenario(
   },
 );
 
+const FIVE_TO_THREE = zoneScenario(
+  "five new members are still one in each after scaling to three",
+  "zone-five",
+  async (context, cluster) => {
+    const { kubernetes, step } = context;
+    await step("five members, whose pods start side by side", async () => {
+      await kubernetes.apply(zonalCluster(context, cluster, { replicas: 5 }));
+      await waitReady(context, cluster, PATIENCE_MS);
+      await checkSpread(context, cluster, "1+2+2");
+    });
+    await step("three members", async () => {
+      await scale(context, cluster, 3);
+      await waitReady(context, cluster, PATIENCE_MS);
+      await checkSpread(context, cluster, "1+1+1");
+    });
+  },
+);
+
 export const ZONE_SCENARIOS: readonly Scenario[] = [
   CROWDED_ZONE,
   RESTORE_WITHOUT_A_ZONE,
   LOST_AND_BACK,
+  FIVE_TO_THREE,
 ];
 
 /** Disconnects the zone's Kubernetes node, and runs `part` once Kubernetes has noticed that. */
