@@ -1,7 +1,7 @@
 import { prefixRange } from "../etcd-client/kv-client.ts";
 import type { PinnedConnection } from "../etcd-client/pinned-connection.ts";
 import { mvccpb } from "../gen/proto.js";
-import { pagesOf, SortedRows } from "../snapshot-files/sorted-rows.ts";
+import { SortedRows } from "../snapshot-files/sorted-rows.ts";
 import type { TenantKey, TenantKeys } from "../snapshot-files/tenant-keys.ts";
 import type { RestoreRun } from "./restore-run.ts";
 import { recordPages } from "./tenant-client.ts";
@@ -21,15 +21,13 @@ export async function withHistoryKeys<T>(
   // The keys are copied first, because a compaction may remove them during the restore.
   using rows = new SortedRows(run);
   const count = await copyHistory(run, history, rows);
-  const sorted = await rows.finish();
+  const sorted = rows.sorted();
   async function* keys(): AsyncGenerator<TenantKey, void, void> {
-    for (const page of pagesOf(sorted)) {
-      for (const row of page) {
-        const record = mvccpb.KeyValue.decode(row.value);
-        const { key, value, createRevision, modRevision, version } = record;
-        const lease = record.lease === 0 ? null : { id: record.lease, ttl: 0 };
-        yield { key, value, createRevision, modRevision, version, lease };
-      }
+    for (const row of sorted) {
+      const record = mvccpb.KeyValue.decode(row.value);
+      const { key, value, createRevision, modRevision, version } = record;
+      const lease = record.lease === 0 ? null : { id: record.lease, ttl: 0 };
+      yield { key, value, createRevision, modRevision, version, lease };
     }
   }
   return await use({ prefix: null, count, unfinishedCopies: [], leases: new Map(), keys });

@@ -5,7 +5,7 @@
  */
 import { Buffer } from "node:buffer";
 import { mvccpb } from "../gen/proto.js";
-import { pagesOf, SortedRows, type SortedRowsOptions } from "../snapshot-files/sorted-rows.ts";
+import { SortedRows, type SortedRowsOptions } from "../snapshot-files/sorted-rows.ts";
 import type { TenantKey } from "../snapshot-files/tenant-keys.ts";
 import type { Int64 } from "../utils/bytes.ts";
 
@@ -48,17 +48,15 @@ export class QueuedPuts implements Disposable {
   }
 
   /** Returns a function that yields all puts in order. `ttls` must contain their leases. */
-  async finish(ttls: ReadonlyMap<Int64, number>): Promise<() => Iterable<Put>> {
-    const sorted = await this.#rows.finish();
+  finish(ttls: ReadonlyMap<Int64, number>): () => Iterable<Put> {
+    const sorted = this.#rows.sorted();
     return function* () {
-      for (const page of pagesOf(sorted)) {
-        for (const row of page) {
-          const record = mvccpb.KeyValue.decode(row.value);
-          const { key, value, createRevision, modRevision, version } = record;
-          const replacedBytes = Buffer.from(row.key).readUInt32BE(8);
-          const lease = { id: record.lease, ttl: ttls.get(record.lease) ?? 0 };
-          yield { key, value, createRevision, modRevision, version, lease, replacedBytes };
-        }
+      for (const row of sorted) {
+        const record = mvccpb.KeyValue.decode(row.value);
+        const { key, value, createRevision, modRevision, version } = record;
+        const replacedBytes = Buffer.from(row.key).readUInt32BE(8);
+        const lease = { id: record.lease, ttl: ttls.get(record.lease) ?? 0 };
+        yield { key, value, createRevision, modRevision, version, lease, replacedBytes };
       }
     };
   }

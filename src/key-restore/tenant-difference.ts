@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import type { mvccpb } from "../gen/proto.js";
-import { pagesOf, SortedRows, type SortedRowsOptions } from "../snapshot-files/sorted-rows.ts";
+import { SortedRows, type SortedRowsOptions } from "../snapshot-files/sorted-rows.ts";
 import type { TenantKey, TenantKeys } from "../snapshot-files/tenant-keys.ts";
 import type { TenantState } from "../snapshot-files/tenant-snapshot.ts";
 import { putStoredBytes } from "../snapshot-files/put-sizes.ts";
@@ -154,8 +154,8 @@ export async function withDifference<T>(
     }
     index += 1;
   }
-  const deleted = await surplus.finish();
-  const queuedPuts = await queued.finish(wantedLeases);
+  const deleted = surplus.sorted();
+  const queuedPuts = queued.finish(wantedLeases);
   async function* changes(): AsyncGenerator<PlannedChange, void, void> {
     let at = 0;
     for await (const key of totals.puts === 0 ? [] : saved.keys()) {
@@ -168,12 +168,10 @@ export async function withDifference<T>(
     for (const put of queuedPuts()) {
       yield { kind: "put", ...put, queues: queuesAt(put.key, put.lease?.id), isLeased: true };
     }
-    for (const page of pagesOf(deleted)) {
-      for (const { key, value } of page) {
-        const fields = Buffer.from(value);
-        const isLeased = fields.readUInt8(4) === 1;
-        yield { kind: "delete", key, replacedBytes: fields.readUInt32BE(), queues: [], isLeased };
-      }
+    for (const { key, value } of deleted) {
+      const fields = Buffer.from(value);
+      const isLeased = fields.readUInt8(4) === 1;
+      yield { kind: "delete", key, replacedBytes: fields.readUInt32BE(), queues: [], isLeased };
     }
   }
   const emptyLeases = new Map<Int64, number>();

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
-import type { KeyValueView } from "../model/key-value.ts";
+import type { KeyValue } from "../model/key-value.ts";
 import type { CopiedChange } from "../model/keyspaces.ts";
-import { pagesOf, SortedRows, type SortedRowsOptions } from "../snapshot-files/sorted-rows.ts";
+import { SortedRows, type SortedRowsOptions } from "../snapshot-files/sorted-rows.ts";
 import { undecodable } from "../state-machine/bytes.ts";
 import {
   readCopiedChange,
@@ -40,7 +40,7 @@ export class FileSpool implements Spool {
   }
 
   async sorted(): Promise<Iterable<CopiedChange>> {
-    return changesIn(await this.#use((rows) => rows.finish()));
+    return changesIn(await this.#use(async (rows) => rows.sorted()));
   }
 
   [Symbol.dispose](): void {
@@ -61,10 +61,8 @@ export class FileSpool implements Spool {
   }
 }
 
-function* changesIn(view: KeyValueView): Generator<CopiedChange, void, void> {
-  for (const page of pagesOf(view)) {
-    for (const { value } of page) {
-      yield readCopiedChange(new ByteReader(value, { fail: undecodable }));
-    }
+function* changesIn(rows: Iterable<KeyValue>): Generator<CopiedChange, void, void> {
+  for (const { value } of rows) {
+    yield readCopiedChange(new ByteReader(value, { fail: undecodable }));
   }
 }

@@ -3,9 +3,10 @@ import { randomUUID } from "node:crypto";
 import { closeSync, mkdirSync, openSync, readSync, unlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextIteration } from "node:timers/promises";
-import { scanPages } from "../state-machine/kv/rows/pages.ts";
+import { toByteString } from "../state-machine/bytes.ts";
 import type { StateStage } from "../state-machine/types.ts";
 import { assert } from "../utils/assert.ts";
+import { readUint32, writeUint32 } from "../utils/bytes.ts";
 import { firstIndex } from "../utils/first-index.ts";
 import type { KeyValue, KeyValueView, KeyValueWrite, ScanRange } from "../model/key-value.ts";
 
@@ -15,25 +16,35 @@ import type { KeyValue, KeyValueView, KeyValueWrite, ScanRange } from "../model/
  */
 const RUN_BYTES = 32 * 1024 * 1024;
 /** The memory that a row waiting to be sorted takes besides its key and value. */
-const ROW_OVERHEAD_BYTES = 200;
+const ROW_OVERHEAD_BYTES = 120;
 /** Rows are read in blocks of about this size. The first key of each block stays in memory. */
-const BLOCK_BYTES = 16 * 1024;
-/** Each row begins with the lengths of its key and its value. A deletion has the length -1. */
+const BLOCK_BYTES = 32 * 1024;
+/** Each row begins with the lengths of its key and its value. */
 const ROW_HEADER_BYTES = 8;
+/** A deletion has this number in place of the length of a value. */
+const DELETED = 0xffff_ffff;
 /**
  * While sorted rows are merged, the event loop gets an iteration after this many blocks of rows, so
  * that signals and timers can run.
  */
-const BLOCKS_PER_SLICE = 256;
+const BLOCKS_PER_SLICE = 128;
+/**
+ * A view keeps the blocks that it has read last, so that lookups in ascending order read each block
+ * about once, even if they alternate between a few tables.
+ */
+const CACHED_BLOCKS = 8;
 
+/** A row that is encoded in `bytes`, from `start` to just before `end`. */
 interface Row {
-  readonly key: Buffer;
-  /** The row's value, or null if the key was deleted. */
-  readonly value: Buffer | null;
+  /** The key as a byte string, which is compared faster than a Buffer. */
+  readonly key: string;
+  readonly bytes: Buffer;
+  readonly start: number;
+  readonly end: number;
 }
 
 interface Block {
-  readonly firstKey: Buffer;
+  readonly firstKey: string;
   readonly position: number;
   readonly length: number;
 }
@@ -47,58 +58,115 @@ export interface SortedRowsOptions {
 
 /**
  * Sorts rows in temporary files with an external merge sort, so that a state of any size can be
- * read without RocksDB. The last write of a key counts. The files need space for two copies of the
- * rows while they are merged, and for one copy afterwards.
+ * read without RocksDB. The last write of a key counts. Rows that arrive in key order form a single
+ * run, which needs no merge. The rows can be read until this object is disposed of.
  */
 export class SortedRows implements StateStage, Disposable {
   readonly #options: SortedRowsOptions;
-  readonly #runs: (readonly Block[])[] = [];
-  readonly #waiting = new Map<string, Buffer | null>();
-  #waitingBytes = 0;
+  readonly #runBytes: number;
   #file: BlockFile;
+  #runs: Block[][] = [];
+  /** The last key of the last run. */
+  #lastKey = "";
+  #waiting: Row[] = [];
+  /** The waiting rows are copied to this memory, because the caller may reuse its buffers. */
+  #memory = Buffer.alloc(0);
 
   constructor(options: SortedRowsOptions) {
     this.#options = options;
+    this.#runBytes = options.runBytes ?? RUN_BYTES;
     this.#file = new BlockFile(options.parent);
   }
 
   async write(writes: readonly KeyValueWrite[]): Promise<void> {
     this.#options.signal.throwIfAborted();
     for (const write of writes) {
-      // The caller may reuse its buffers, so the bytes are copied.
-      const value = write.op === "put" ? Buffer.from(write.value) : null;
-      this.#waiting.set(Buffer.from(write.key).toString("latin1"), value);
-      this.#waitingBytes += ROW_OVERHEAD_BYTES + write.key.length + (value?.length ?? 0);
-    }
-    if (this.#waitingBytes >= (this.#options.runBytes ?? RUN_BYTES)) {
-      await this.#writeRun();
+      const value = write.op === "put" ? write.value : null;
+      const length = ROW_HEADER_BYTES + write.key.length + (value?.length ?? 0);
+      const used = (this.#waiting.at(-1)?.end ?? 0) + this.#waiting.length * ROW_OVERHEAD_BYTES;
+      const isFull = used > 0 && used + length > this.#runBytes;
+      if (isFull) {
+        this.#writeRun();
+      }
+      this.#add(write.key, value, length);
+      if (isFull) {
+        await nextIteration();
+      }
     }
   }
 
   /**
-   * Merges all rows that were written to this sorter, and returns a view that reads them in key
-   * order. The view is valid until this object is disposed of.
+   * Ends the writing, and returns the rows in key order. Each iteration merges the runs as it reads
+   * them, so this needs disk space for only one copy of the rows.
    */
-  async finish(): Promise<KeyValueView> {
+  sorted(): Iterable<KeyValue> {
+    this.#endWriting();
+    return { [Symbol.iterator]: () => puts(this.#merged(this.#file)) };
+  }
+
+  /**
+   * Ends the writing, and returns a view of the rows. Unless they arrived in key order, this needs
+   * disk space for a second copy until it returns.
+   */
+  async view(): Promise<KeyValueView> {
     const { parent, signal } = this.#options;
-    await this.#writeRun();
-    using unmerged = this.#file;
-    this.#file = new BlockFile(parent);
-    const runs = this.#runs.map((blocks) => unmerged.rows(blocks));
-    return viewOf(this.#file, await this.#file.append(merge(runs), signal));
+    this.#endWriting();
+    if (this.#runs.length > 1) {
+      using unmerged = this.#file;
+      this.#file = new BlockFile(parent);
+      const blocks: Block[] = [];
+      for (const block of this.#file.append(this.#merged(unmerged))) {
+        if (blocks.push(block) % BLOCKS_PER_SLICE === 0) {
+          await nextIteration();
+          signal.throwIfAborted();
+        }
+      }
+      this.#runs = [blocks];
+    }
+    return viewOf(this.#file, this.#runs[0] ?? []);
   }
 
   [Symbol.dispose](): void {
     this.#file[Symbol.dispose]();
   }
 
-  async #writeRun(): Promise<void> {
-    const rows = [...this.#waiting.keys()]
-      .toSorted()
-      .map((key) => ({ key: Buffer.from(key, "latin1"), value: this.#waiting.get(key) ?? null }));
-    this.#waiting.clear();
-    this.#waitingBytes = 0;
-    this.#runs.push(await this.#file.append(rows, this.#options.signal));
+  #add(key: Uint8Array, value: Uint8Array | null, length: number): void {
+    if (this.#memory.length < length) {
+      this.#memory = Buffer.allocUnsafe(Math.max(length, this.#runBytes));
+    }
+    const bytes = this.#memory;
+    const start = this.#waiting.at(-1)?.end ?? 0;
+    const at = writeUint32(bytes, writeUint32(bytes, start, key.length), value?.length ?? DELETED);
+    bytes.set(key, at);
+    if (value !== null) {
+      bytes.set(value, at + key.length);
+    }
+    this.#waiting.push(rowAt(bytes, start));
+  }
+
+  #writeRun(): void {
+    // The sort is stable, and for rows that are in order it only compares each with the next.
+    const rows = this.#waiting
+      .sort((left, right) => (left.key < right.key ? -1 : Number(left.key !== right.key)))
+      .filter((row, at, all) => row.key !== all[at + 1]?.key);
+    this.#waiting = [];
+    const [first, last] = [rows[0], rows.at(-1)];
+    if (first !== undefined && last !== undefined) {
+      const continued = first.key > this.#lastKey ? this.#runs.pop() : undefined;
+      const run = continued ?? [];
+      run.push(...this.#file.append(rows));
+      this.#runs.push(run);
+      this.#lastKey = last.key;
+    }
+  }
+
+  #endWriting(): void {
+    this.#writeRun();
+    this.#memory = Buffer.alloc(0);
+  }
+
+  #merged(file: BlockFile): Iterable<Row> {
+    return merge(this.#runs.map((blocks) => file.rows(blocks)));
   }
 }
 
@@ -106,6 +174,7 @@ export class SortedRows implements StateStage, Disposable {
 class BlockFile implements Disposable {
   #descriptor: number | null;
   #size = 0;
+  #block = Buffer.allocUnsafe(2 * BLOCK_BYTES);
 
   constructor(parent: string) {
     mkdirSync(parent, { recursive: true, mode: 0o700 });
@@ -114,39 +183,35 @@ class BlockFile implements Disposable {
     unlinkSync(path);
   }
 
-  async append(rows: Iterable<Row>, signal: AbortSignal): Promise<readonly Block[]> {
-    const blocks: Block[] = [];
-    for (const { firstKey, bytes } of encodeBlocks(rows)) {
-      writeFileSync(this.#open(), bytes);
-      blocks.push({ firstKey, position: this.#size, length: bytes.length });
-      this.#size += bytes.length;
-      if (blocks.length % BLOCKS_PER_SLICE === 0) {
-        await nextIteration();
-        signal.throwIfAborted();
+  /** Writes the rows in blocks, and yields each block once it is written. */
+  *append(rows: Iterable<Row>): Generator<Block, void, void> {
+    let length = 0;
+    for (const { bytes, start, end } of rows) {
+      if (length + end - start > this.#block.length) {
+        this.#block = Buffer.concat([this.#block], BLOCK_BYTES + end - start);
+      }
+      length += bytes.copy(this.#block, length, start, end);
+      if (length >= BLOCK_BYTES) {
+        yield this.#writeBlock(length);
+        length = 0;
       }
     }
-    return blocks;
+    if (length > 0) {
+      yield this.#writeBlock(length);
+    }
   }
 
   *rows(blocks: readonly Block[]): Generator<Row, void, void> {
-    for (const block of blocks) {
-      yield* this.read(block);
+    for (const { position, length } of blocks) {
+      const bytes = Buffer.allocUnsafe(length);
+      const found = readSync(this.#open(), bytes, 0, length, position);
+      assert(found === length, "a temporary file has {} bytes of a block of {}", found, length);
+      for (let at = 0; at < length; ) {
+        const row = rowAt(bytes, at);
+        at = row.end;
+        yield row;
+      }
     }
-  }
-
-  read({ position, length }: Block): readonly Row[] {
-    const bytes = Buffer.allocUnsafe(length);
-    const found = readSync(this.#open(), bytes, 0, length, position);
-    assert(found === length, "a temporary file has {} bytes of a block of {}", found, length);
-    const rows: Row[] = [];
-    for (let at = 0; at < length; ) {
-      const keyEnd = at + ROW_HEADER_BYTES + bytes.readInt32LE(at);
-      const valueBytes = bytes.readInt32LE(at + 4);
-      const key = bytes.subarray(at + ROW_HEADER_BYTES, keyEnd);
-      at = keyEnd + Math.max(valueBytes, 0);
-      rows.push({ key, value: valueBytes < 0 ? null : bytes.subarray(keyEnd, at) });
-    }
-    return rows;
   }
 
   [Symbol.dispose](): void {
@@ -156,34 +221,40 @@ class BlockFile implements Disposable {
     }
   }
 
+  #writeBlock(length: number): Block {
+    const position = this.#size;
+    writeFileSync(this.#open(), this.#block.subarray(0, length));
+    this.#size += length;
+    return { firstKey: rowAt(this.#block, 0).key, position, length };
+  }
+
   #open(): number {
     assert(this.#descriptor !== null, "a temporary file is used after it was closed");
     return this.#descriptor;
   }
 }
 
-function* encodeBlocks(
-  rows: Iterable<Row>,
-): Generator<{ readonly firstKey: Buffer; readonly bytes: Buffer }, void, void> {
-  let firstKey: Buffer | null = null;
-  let parts: Buffer[] = [];
-  let length = 0;
-  for (const { key, value } of rows) {
-    const header = Buffer.allocUnsafe(ROW_HEADER_BYTES);
-    header.writeInt32LE(key.length, 0);
-    header.writeInt32LE(value?.length ?? -1, 4);
-    // The first key of each block of rows stays in memory as an index. It is copied, because it may
-    // be a slice of a larger buffer, all of which it would otherwise keep from being freed.
-    firstKey ??= Buffer.from(new Uint8Array(key).buffer);
-    parts.push(header, key, ...(value === null ? [] : [value]));
-    length += ROW_HEADER_BYTES + key.length + (value?.length ?? 0);
-    if (length >= BLOCK_BYTES) {
-      yield { firstKey, bytes: Buffer.concat(parts) };
-      [firstKey, parts, length] = [null, [], 0];
+function rowAt(bytes: Buffer, start: number): Row {
+  const keyEnd = start + ROW_HEADER_BYTES + readUint32(bytes, start);
+  const valueBytes = readUint32(bytes, start + 4);
+  const key = bytes.toString("latin1", start + ROW_HEADER_BYTES, keyEnd);
+  return { key, bytes, start, end: valueBytes === DELETED ? keyEnd : keyEnd + valueBytes };
+}
+
+/** Returns the key and value of a row, or null if it is a deletion. */
+function putOf({ key, bytes, start, end }: Row): KeyValue | null {
+  const keyEnd = start + ROW_HEADER_BYTES + key.length;
+  return readUint32(bytes, start + 4) === DELETED
+    ? null
+    : { key: bytes.subarray(start + ROW_HEADER_BYTES, keyEnd), value: bytes.subarray(keyEnd, end) };
+}
+
+function* puts(rows: Iterable<Row>): Generator<KeyValue, void, void> {
+  for (const row of rows) {
+    const put = putOf(row);
+    if (put !== null) {
+      yield put;
     }
-  }
-  if (firstKey !== null) {
-    yield { firstKey, bytes: Buffer.concat(parts) };
   }
 }
 
@@ -197,8 +268,8 @@ function* merge(runs: readonly Iterable<Row>[]): Generator<Row, void, void> {
   const older = merge(runs.slice(0, half));
   let old = older.next();
   for (const row of merge(runs.slice(half))) {
-    for (; old.done !== true && old.value.key.compare(row.key) <= 0; old = older.next()) {
-      if (!old.value.key.equals(row.key)) {
+    for (; old.done !== true && old.value.key <= row.key; old = older.next()) {
+      if (old.value.key !== row.key) {
         yield old.value;
       }
     }
@@ -210,33 +281,41 @@ function* merge(runs: readonly Iterable<Row>[]): Generator<Row, void, void> {
 }
 
 function viewOf(file: BlockFile, blocks: readonly Block[]): KeyValueView {
+  const cache: { readonly number: number; readonly rows: readonly Row[] }[] = [];
   /**
    * Returns the index of the only block of sorted rows that can contain `key`, or -1 if the key
    * sorts before all blocks.
    */
-  const blockOf = (key: Uint8Array): number =>
-    firstIndex(blocks, ({ firstKey }) => firstKey.compare(key) > 0) - 1;
+  const blockOf = (key: string): number => firstIndex(blocks, ({ firstKey }) => firstKey > key) - 1;
   const rowsOf = (number: number): readonly Row[] => {
-    const block = blocks[number];
-    return block === undefined ? [] : file.read(block);
+    let cached = cache.find((block) => block.number === number);
+    if (cached === undefined) {
+      cached = { number, rows: number < 0 ? [] : [...file.rows(blocks.slice(number, number + 1))] };
+      cache.unshift(cached);
+      cache.splice(CACHED_BLOCKS);
+    }
+    return cached.rows;
   };
-  function* within({ start, end, reverse = false }: ScanRange): Generator<KeyValue, void, void> {
+  function* within(range: ScanRange): Generator<Row, void, void> {
+    const [start, end] = [toByteString(range.start), range.end && toByteString(range.end)];
     const [first, last] = [blockOf(start), end === null ? blocks.length - 1 : blockOf(end)];
     for (let step = 0; step <= last - first; step += 1) {
-      const rows = reverse ? rowsOf(last - step).toReversed() : rowsOf(first + step);
-      for (const { key, value } of rows) {
-        if (value !== null && key.compare(start) >= 0 && (end === null || key.compare(end) < 0)) {
-          yield { key, value };
-        }
-      }
+      const rows = rowsOf(range.reverse === true ? last - step : first + step);
+      const part = rows.slice(indexOf(rows, start), end === null ? undefined : indexOf(rows, end));
+      yield* range.reverse === true ? part.toReversed() : part;
     }
   }
   return {
-    get: (key) => rowsOf(blockOf(key)).find((row) => row.key.equals(key))?.value ?? null,
+    get: (bytes) => {
+      const key = toByteString(bytes);
+      const rows = rowsOf(blockOf(key));
+      const row = rows[indexOf(rows, key)];
+      return row?.key === key ? (putOf(row)?.value ?? null) : null;
+    },
     scan: (range) => {
       const rows: KeyValue[] = [];
       let bytes = 0;
-      for (const row of within(range)) {
+      for (const row of puts(within(range))) {
         rows.push(row);
         bytes += row.key.length + row.value.length;
         if (rows.length >= range.limit || bytes >= (range.bytesMax ?? Number.POSITIVE_INFINITY)) {
@@ -251,7 +330,7 @@ function viewOf(file: BlockFile, blocks: readonly Block[]): KeyValueView {
   };
 }
 
-/** Returns all rows of a view in key order, in pages of limited size. */
-export function pagesOf(view: KeyValueView): Iterable<readonly KeyValue[]> {
-  return scanPages(view, { start: new Uint8Array(0), end: null });
+/** Returns the index of the first row whose key is not below `key`. */
+function indexOf(rows: readonly Row[], key: string): number {
+  return firstIndex(rows, (row) => row.key >= key);
 }

@@ -27,6 +27,6 @@ export async function withSortedState<T>(
 ): Promise<T> {
   using rows = new SortedRows({ parent, signal });
   await snapshot.stageTo(rows);
-  const view = { ...(await rows.finish()), appliedIndex: 1 };
+  const view = { ...(await rows.view()), appliedIndex: 1 };
   return await read({ view, machine: new KvStateMachine({}, { store: { view: () => view } }) });
 }

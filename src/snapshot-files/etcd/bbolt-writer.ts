@@ -19,6 +19,9 @@ const PAGE_BYTES = 4096;
 /** The number of the page with the (empty) list of free pages. It follows the two meta pages. */
 const FREE_LIST = 2;
 const FIRST_PAGE = 3;
+/** Pages are collected until they are this many, and are then written with one call. */
+const PAGES_PER_WRITE = 256;
+const NO_BYTES = Buffer.alloc(0);
 
 interface Element {
   readonly key: Buffer;
@@ -29,10 +32,22 @@ interface Element {
   readonly isBucket: boolean;
 }
 
+/** A leaf (at level 0) or a branch. It takes several pages if its elements overflow the first. */
+interface TreeNode {
+  readonly level: number;
+  readonly elements: Element[];
+  /** The size of the header and the elements. */
+  bytes: number;
+}
+
 /** Writes a file of bbolt, etcd's database, sequentially. The meta pages are written last. */
 export class BboltWriter {
   readonly #file: FileHandle;
   #pages = FIRST_PAGE;
+  #writtenPages = FIRST_PAGE;
+  #waiting: { readonly node: TreeNode; readonly page: number }[] = [];
+  /** Pages are encoded here. New memory for each write would cause many garbage collections. */
+  #memory = NO_BYTES;
 
   /** Creates a writer for an open file, which must be empty. The caller closes the file. */
   constructor(file: FileHandle) {
@@ -43,12 +58,15 @@ export class BboltWriter {
    * Writes one bucket, whose entries must come in key order. Returns the value that refers to the
    * bucket, to be passed to `finish`.
    */
-  async writeBucket(entries: AsyncIterable<BboltEntry>): Promise<Buffer> {
-    const tree = new Tree((level, elements) => this.#write(level, elements));
-    for await (const { key, value } of entries) {
-      await tree.add(0, { key, value, page: 0, isBucket: false });
+  async writeBucket(entries: Iterable<BboltEntry>): Promise<Buffer> {
+    const tree = new Tree((node) => this.#place(node));
+    for (const { key, value } of entries) {
+      tree.add(0, { key, value, page: 0, isBucket: false });
+      if (this.#pages - this.#writtenPages >= PAGES_PER_WRITE) {
+        await this.#flush();
+      }
     }
-    return bucketValue(await tree.finish());
+    return bucketValue(tree.finish());
   }
 
   /**
@@ -56,11 +74,12 @@ export class BboltWriter {
    * name.
    */
   async finish(buckets: readonly (readonly [string, Buffer])[]): Promise<void> {
-    const tree = new Tree((level, elements) => this.#write(level, elements));
+    const tree = new Tree((node) => this.#place(node));
     for (const [name, value] of buckets) {
-      await tree.add(0, { key: Buffer.from(name), value, page: 0, isBucket: true });
+      tree.add(0, { key: Buffer.from(name), value, page: 0, isBucket: true });
     }
-    const root = await tree.finish();
+    const root = tree.finish();
+    await this.#flush();
     const freeList = Buffer.alloc(PAGE_BYTES);
     writeHeader(freeList, { page: FREE_LIST, flags: FREE_LIST_PAGE, count: 0 });
     await this.#writeAt(FREE_LIST, freeList);
@@ -78,12 +97,30 @@ export class BboltWriter {
     }
   }
 
-  async #write(level: number, elements: readonly Element[]): Promise<number> {
+  /** Gives a node the next free pages, and returns the number of the first. */
+  #place(node: TreeNode): number {
     const page = this.#pages;
-    const bytes = encodePage(elements, { page, flags: level === 0 ? LEAF_PAGE : BRANCH_PAGE });
-    this.#pages += bytes.length / PAGE_BYTES;
-    await this.#writeAt(page, bytes);
+    this.#pages += pagesOf(node);
+    this.#waiting.push({ node, page });
     return page;
+  }
+
+  async #flush(): Promise<void> {
+    const first = this.#writtenPages;
+    const length = (this.#pages - first) * PAGE_BYTES;
+    if (this.#memory.length < length) {
+      this.#memory = Buffer.allocUnsafe(2 * length);
+    }
+    const bytes = this.#memory.subarray(0, length).fill(0);
+    for (const { node, page } of this.#waiting) {
+      const target = bytes.subarray((page - first) * PAGE_BYTES);
+      const flags = node.level === 0 ? LEAF_PAGE : BRANCH_PAGE;
+      writeElements(target, node.elements, { page, flags });
+      target.writeUInt32LE(pagesOf(node) - 1, 12);
+    }
+    this.#waiting = [];
+    this.#writtenPages = this.#pages;
+    await this.#writeAt(first, bytes);
   }
 }
 
@@ -97,7 +134,8 @@ export function emptyBucket(): Buffer {
  */
 export function inlineBucket(entries: readonly BboltEntry[]): Buffer {
   const elements = entries.map((entry) => ({ ...entry, page: 0, isBucket: false }));
-  const bytes = encodeElements(elements, { page: 0, flags: LEAF_PAGE });
+  const bytes = Buffer.alloc(elements.reduce((sum, one) => sum + sizeOf(one), PAGE_HEADER_BYTES));
+  writeElements(bytes, elements, { page: 0, flags: LEAF_PAGE });
   return Buffer.concat([bucketValue(0), bytes]);
 }
 
@@ -109,90 +147,83 @@ function bucketValue(root: number): Buffer {
 
 /** A B+ tree that is built from its leaves. Only one unfinished page of each level is in memory. */
 class Tree {
-  readonly #write: (level: number, elements: readonly Element[]) => Promise<number>;
-  readonly #levels: { elements: Element[]; bytes: number }[] = [];
+  readonly #place: (node: TreeNode) => number;
+  readonly #levels: TreeNode[] = [];
 
-  constructor(write: (level: number, elements: readonly Element[]) => Promise<number>) {
-    this.#write = write;
+  constructor(place: (node: TreeNode) => number) {
+    this.#place = place;
   }
 
-  async add(level: number, element: Element): Promise<void> {
-    const size = ELEMENT_BYTES + element.key.length + element.value.length;
-    const open = (this.#levels[level] ??= { elements: [], bytes: PAGE_HEADER_BYTES });
+  add(level: number, element: Element): void {
+    const size = sizeOf(element);
+    let open = (this.#levels[level] ??= emptyNode(level));
     // A leaf takes at least one element and a branch at least two, even if they overflow the page.
     const elementsMin = level === 0 ? 1 : 2;
     if (open.bytes + size > PAGE_BYTES && open.elements.length >= elementsMin) {
-      await this.#close(level);
-      return await this.add(level, element);
+      this.#close(open);
+      open = this.#levels[level] = emptyNode(level);
     }
     open.elements.push(element);
     open.bytes += size;
   }
 
-  /** Writes the remaining pages of the tree, and returns the number of its root page. */
-  async finish(): Promise<number> {
+  /** Places the remaining nodes of the tree, and returns the number of its root page. */
+  finish(): number {
     for (let level = 0; ; level += 1) {
-      const isTop = level >= this.#levels.length - 1;
-      const elements = this.#levels[level]?.elements ?? [];
-      if (isTop) {
-        const [only, another] = elements;
+      const node = this.#levels[level] ?? emptyNode(level);
+      if (level >= this.#levels.length - 1) {
+        const [only, another] = node.elements;
         // If the top branch has only one child, that child becomes the root.
         return level > 0 && only !== undefined && another === undefined
           ? only.page
-          : await this.#write(level, elements);
+          : this.#place(node);
       }
-      if (elements.length > 0) {
-        await this.#close(level);
-      }
+      this.#close(node);
     }
   }
 
-  async #close(level: number): Promise<void> {
-    const elements = this.#levels[level]?.elements ?? [];
-    this.#levels[level] = { elements: [], bytes: PAGE_HEADER_BYTES };
-    const page = await this.#write(level, elements);
-    const key = elements[0]?.key ?? Buffer.alloc(0);
-    await this.add(level + 1, { key, value: Buffer.alloc(0), page, isBucket: false });
+  #close(node: TreeNode): void {
+    const key = node.elements[0]?.key ?? NO_BYTES;
+    this.add(node.level + 1, { key, value: NO_BYTES, page: this.#place(node), isBucket: false });
   }
 }
 
-function encodePage(
-  elements: readonly Element[],
-  facts: { readonly page: number; readonly flags: number },
-): Buffer {
-  const used = encodeElements(elements, facts);
-  const pages = Math.ceil(used.length / PAGE_BYTES);
-  const bytes = Buffer.alloc(pages * PAGE_BYTES);
-  bytes.set(used);
-  bytes.writeUInt32LE(pages - 1, 12);
-  return bytes;
+function emptyNode(level: number): TreeNode {
+  return { level, elements: [], bytes: PAGE_HEADER_BYTES };
 }
 
-function encodeElements(
+function sizeOf({ key, value }: Element): number {
+  return ELEMENT_BYTES + key.length + value.length;
+}
+
+function pagesOf(node: TreeNode): number {
+  return Math.ceil(node.bytes / PAGE_BYTES);
+}
+
+function writeElements(
+  target: Buffer,
   elements: readonly Element[],
   { page, flags }: { readonly page: number; readonly flags: number },
-): Buffer {
-  const head = Buffer.alloc(PAGE_HEADER_BYTES + elements.length * ELEMENT_BYTES);
-  writeHeader(head, { page, flags, count: elements.length });
-  const parts: Buffer[] = [head];
-  let end = head.length;
+): void {
+  writeHeader(target, { page, flags, count: elements.length });
+  let end = PAGE_HEADER_BYTES + elements.length * ELEMENT_BYTES;
   for (const [number, { key, value, page: child, isBucket }] of elements.entries()) {
     const at = PAGE_HEADER_BYTES + number * ELEMENT_BYTES;
     // The offset of a key is relative to the start of its element.
     if (flags === BRANCH_PAGE) {
-      head.writeUInt32LE(end - at, at);
-      head.writeUInt32LE(key.length, at + 4);
-      head.writeBigUInt64LE(BigInt(child), at + 8);
+      target.writeUInt32LE(end - at, at);
+      target.writeUInt32LE(key.length, at + 4);
+      target.writeBigUInt64LE(BigInt(child), at + 8);
     } else {
-      head.writeUInt32LE(isBucket ? BUCKET_ELEMENT : 0, at);
-      head.writeUInt32LE(end - at, at + 4);
-      head.writeUInt32LE(key.length, at + 8);
-      head.writeUInt32LE(value.length, at + 12);
+      target.writeUInt32LE(isBucket ? BUCKET_ELEMENT : 0, at);
+      target.writeUInt32LE(end - at, at + 4);
+      target.writeUInt32LE(key.length, at + 8);
+      target.writeUInt32LE(value.length, at + 12);
     }
-    parts.push(key, value);
+    target.set(key, end);
+    target.set(value, end + key.length);
     end += key.length + value.length;
   }
-  return Buffer.concat(parts);
 }
 
 function writeHeader(

@@ -3,12 +3,12 @@ import { type FileHandle, open, unlink } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { ETCD_3_6 } from "../../api/etcd-version.ts";
-import { exportedHistory } from "../../state-machine/kv/snapshots/exported-history.ts";
+import { asBuffer } from "../../state-machine/bytes.ts";
 import type { PastEvent } from "../../state-machine/kv/snapshots/imported-history.ts";
 import { LargeDeletions } from "../../state-machine/kv/rows/large-deletions.ts";
 import { LeaseTable } from "../../state-machine/kv/rows/leases.ts";
-import type { PastRecords } from "../../state-machine/kv/rows/records-at.ts";
 import { FIRST_REVISION } from "../../state-machine/kv/rows/stored-state.ts";
+import { MIB } from "../../utils/byte-units.ts";
 import { ByteWriter } from "../../utils/bytes.ts";
 import type { KeyValueView } from "../../model/key-value.ts";
 import { ConfigurationError } from "../../process/process-outcome.ts";
@@ -16,12 +16,15 @@ import type { BboltEntry } from "./bbolt-format.ts";
 import { BboltWriter, emptyBucket, inlineBucket } from "./bbolt-writer.ts";
 import { eventKey } from "./etcd-keys.ts";
 import { etcdUserBuckets, lostInEtcd } from "./etcd-users.ts";
+import { ExportedHistory } from "./exported-history.ts";
 import { keyspaceEntries } from "./exported-keyspace.ts";
-import { type ScratchRequest, type SortedState, withSortedState } from "../sorted-state.ts";
+import { type ScratchRequest, withSortedState } from "../sorted-state.ts";
 import { isLossMark } from "../../model/after-loss.ts";
 
 /** The buckets that every etcd database has, and that an export leaves empty. */
 const EMPTY_BUCKETS = ["alarm", "cluster", "members", "members_removed"];
+/** The most bytes that the tags, lengths and numbers of a mvccpb.KeyValue take. */
+const KEY_VALUE_OVERHEAD_BYTES = 64;
 
 /**
  * Converts a snapshot to etcd's format, for `etcdutl`, and passes its bytes to `save`. This needs
@@ -40,11 +43,9 @@ export async function exportToEtcd(
   const file = await open(path, "wx+", 0o600);
   try {
     await unlink(path);
-    const lost = await withSortedState(request, async (store) => {
-      await writeDatabase(new BboltWriter(file), { ...store, ...request });
-      return lostInEtcd(store.machine.auth.state);
-    });
-    await save(withDigest(file, signal));
+    const lost = await writeDatabase(new BboltWriter(file), request);
+    // The stream reads ahead, so the next piece is hashed while `save` writes the current one.
+    await save(Readable.from(withDigest(file, signal), { highWaterMark: 2 }));
     return lost;
   } finally {
     await file.close();
@@ -60,7 +61,7 @@ async function* withDigest(
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, void> {
   const digest = createHash("sha256");
-  const pieces = file.createReadStream({ start: 0, autoClose: false });
+  const pieces = file.createReadStream({ start: 0, autoClose: false, highWaterMark: MIB });
   for await (const piece of pieces as AsyncIterable<Buffer>) {
     signal.throwIfAborted();
     digest.update(piece);
@@ -69,34 +70,44 @@ async function* withDigest(
   yield digest.digest();
 }
 
+/** Returns warnings about what is lost in the conversion. */
 async function writeDatabase(
   writer: BboltWriter,
-  { view, machine, signal, snapshot }: SortedState & ScratchRequest,
-): Promise<void> {
-  const compactedRevision = machine.compaction().revision;
-  const past = { view, deletions: LargeDeletions.load(view) };
-  if (!past.deletions.isEmpty) {
-    throw new ConfigurationError(
-      "when this snapshot was saved, very many deleted keys were still being removed: save another one",
-    );
-  }
-  const revision = machine.revision();
-  const keys = await writer.writeBucket(entriesOf(past, { revision, compactedRevision, signal }));
-  const leases = await writer.writeBucket(Readable.from(leaseEntries(view)));
-  const auth = etcdUserBuckets(machine.auth.state, revision);
-  const hasTenants = snapshot.hasTenants === true || machine.auth.state.tenants.size > 0;
+  request: ScratchRequest,
+): Promise<readonly string[]> {
+  const { snapshot, signal } = request;
+  using history = new ExportedHistory(request);
+  // The sorted state is deleted before the database is written, so there are never three copies.
+  const state = await withSortedState(request, async ({ view, machine }) => {
+    const deletions = LargeDeletions.load(view);
+    if (!deletions.isEmpty) {
+      throw new ConfigurationError(
+        "when this snapshot was saved, very many deleted keys were still being removed: save another one",
+      );
+    }
+    const compactedRevision = machine.compaction().revision;
+    await history.read({ view, deletions }, compactedRevision);
+    const leases = leaseEntries(view);
+    return { revision: machine.revision(), compactedRevision, leases, auth: machine.auth.state };
+  });
+  const { revision, compactedRevision } = state;
+  const keys = await writer.writeBucket(entriesOf(history.events(), { ...state, signal }));
+  const leases = await writer.writeBucket(state.leases);
+  const auth = etcdUserBuckets(state.auth, revision);
+  const hasTenants = snapshot.hasTenants === true || state.auth.tenants.size > 0;
   const { tenant, tenantIdentity } = snapshot;
   const keyspace = keyspaceEntries({ tenant, tenantIdentity, hasTenants }, revision);
   const buckets: readonly (readonly [string, Buffer])[] = [
     ...EMPTY_BUCKETS.map((name) => [name, emptyBucket()] as const),
     ["auth", inlineBucket(auth.auth)],
-    ["authRoles", await writer.writeBucket(Readable.from(auth.authRoles))],
-    ["authUsers", await writer.writeBucket(Readable.from(auth.authUsers))],
+    ["authRoles", await writer.writeBucket(auth.authRoles)],
+    ["authUsers", await writer.writeBucket(auth.authUsers)],
     ["key", keys],
     ["lease", leases],
     ["meta", metaBucket(compactedRevision, keyspace)],
   ];
   await writer.finish(buckets.toSorted(([left], [right]) => (left < right ? -1 : 1)));
+  return lostInEtcd(state.auth);
 }
 
 function metaBucket(compactedRevision: number, own: readonly BboltEntry[]): Buffer {
@@ -112,16 +123,16 @@ function metaBucket(compactedRevision: number, own: readonly BboltEntry[]): Buff
   return inlineBucket([...entries, version].sort((left, right) => left.key.compare(right.key)));
 }
 
-async function* entriesOf(
-  past: PastRecords,
+function* entriesOf(
+  events: Iterable<PastEvent>,
   options: {
     readonly revision: number;
     readonly compactedRevision: number;
     readonly signal: AbortSignal;
   },
-): AsyncGenerator<BboltEntry, void, void> {
+): Generator<BboltEntry, void, void> {
   let reached = Math.max(FIRST_REVISION, options.compactedRevision);
-  for (const event of exportedHistory(past, options)) {
+  for (const event of events) {
     options.signal.throwIfAborted();
     const { revision, sub, record } = event;
     yield {
@@ -156,12 +167,13 @@ function leaseEntries(view: KeyValueView): readonly BboltEntry[] {
 
 /** Encodes an event as the protobuf message mvccpb.KeyValue. */
 function keyValueOf({ key, record }: PastEvent): Buffer {
-  const writer = new ByteWriter().byte(0x0a).bytes(key);
+  const bytes = KEY_VALUE_OVERHEAD_BYTES + key.length + (record?.value.length ?? 0);
+  const writer = new ByteWriter(bytes).byte(0x0a).bytes(key);
   if (record !== null) {
     const { createRevision, modRevision, version, lease, value } = record;
     writer.byte(0x10).varint(createRevision).byte(0x18).varint(modRevision);
     writer.byte(0x20).varint(version).byte(0x2a).bytes(value);
     writer.byte(0x30).int64(lease);
   }
-  return Buffer.from(writer.finish());
+  return asBuffer(writer.finish());
 }

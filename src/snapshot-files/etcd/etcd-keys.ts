@@ -1,3 +1,5 @@
+import { writeUint64 } from "../../utils/bytes.ts";
+
 /**
  * The length of a key in etcd's `key` bucket: `revision u64 | "_" | sub-revision u64`. A deletion
  * has an additional "t" at the end.
@@ -14,10 +16,13 @@ export interface EventPosition {
 }
 
 export function eventKey({ revision, sub, isDeleted }: EventPosition): Buffer {
-  const key = Buffer.alloc(EVENT_KEY_BYTES + (isDeleted ? 1 : 0), DELETED_MARK);
-  key.writeBigUInt64BE(BigInt(revision), 0);
+  const key = Buffer.allocUnsafe(EVENT_KEY_BYTES + (isDeleted ? 1 : 0));
+  writeUint64(key, 0, revision);
   key[8] = SEPARATOR;
-  key.writeBigUInt64BE(BigInt(sub), 9);
+  writeUint64(key, 9, sub);
+  if (isDeleted) {
+    key[EVENT_KEY_BYTES] = DELETED_MARK;
+  }
   return key;
 }
 

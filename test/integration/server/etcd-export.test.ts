@@ -95,6 +95,28 @@ async function jumpedState(): Promise<KvStateMachine> {
   return kv.machine;
 }
 
+it.each(["fails", "is interrupted"])("ends and leaves nothing if the saving %s", async (how) => {
+  const kv = new KvDriver();
+  await kv.apply(...Array.from({ length: 8 }, (_, at) => put(`large/${at}`, "x".repeat(MIB))));
+  const file = await exported(kv.machine);
+  const [parent, abort, reason] = [dirname(file), new AbortController(), new Error(how)];
+
+  const exporting = exportToEtcd(
+    { snapshot: await openSnapshot(join(parent, "own")), parent, signal: abort.signal },
+    async (pieces) => {
+      for await (const _ of pieces) {
+        if (how === "fails") {
+          throw reason;
+        }
+        abort.abort(reason);
+      }
+    },
+  );
+
+  await expect(exporting).rejects.toBe(reason);
+  expect(await readdir(parent)).toEqual(["etcd", "own"]);
+});
+
 it("keeps a revision that has risen without a change", async () => {
   expect((await thereAndBack(await jumpedState())).revision()).toBe(20);
 });

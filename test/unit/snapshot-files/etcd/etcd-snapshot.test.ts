@@ -10,7 +10,6 @@ import {
   writeFile,
 } from "node:fs/promises";
 import { join } from "node:path";
-import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { mvccpb } from "../../../../src/gen/proto.js";
 import {
@@ -64,7 +63,7 @@ describe("the snapshot of an etcd", () => {
       key: eventKey(position),
       value: Buffer.from(mvccpb.KeyValue.encode(event).finish()),
     }));
-    const keys = await writer.writeBucket(Readable.from(events));
+    const keys = await writer.writeBucket(events);
     await writer.finish([
       ["key", keys],
       ["lease", emptyBucket()],
@@ -98,7 +97,7 @@ describe("the snapshot of an etcd", () => {
         }).finish(),
       ),
     }));
-    const keys = await writer.writeBucket(Readable.from(events));
+    const keys = await writer.writeBucket(events);
     await writer.finish([
       ["key", keys],
       ["meta", emptyBucket()],
