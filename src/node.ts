@@ -521,6 +521,8 @@ export class RaftNode {
       discovered: (peer) => this.#parts.router.receive({ kind: "peerDiscovery", peer }),
       unsent: (message) => this.#parts.router.receive({ kind: "proposalUnsent", message }),
       unreachable: (nodeId) => this.#parts.router.reportUnreachable(nodeId),
+      gone: (nodeId) => this.#parts.earlyElection.reportGone(nodeId),
+      connected: (nodeId, details) => this.#parts.earlyElection.reportConnected(nodeId, details),
       refused: (...refusal) => this.#parts.peers.refused(...refusal),
       isRemoved: (nodeId) => isRemovedMember(nodeId, this.#dependencies.storage.memberBook()),
       formatVersion: () => this.#parts.formats.used,

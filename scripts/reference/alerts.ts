@@ -56,7 +56,8 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
     RaftLeaderChangesOften: {
       when: "a member has changed its leader, or regained the same one after an interruption, more than four times within the last 15 minutes",
       numbers: "15m 4",
-      meaning: "Each election interrupts writes. An unplanned one takes about a second.",
+      meaning:
+        "Each election interrupts writes. That usually takes less than a tenth of a second after a crash of the leader's process, and one or two seconds if its machine has died.",
       steps: [
         "Look for restarts and rolling updates in the events of `kubectl describe raft NAME`.",
         "If there are none, [check the disks, the CPU and the network](../operating/troubleshooting.md#the-leader-changes-often).",

@@ -4,6 +4,7 @@ import {
   type ConfChangeRequest,
   type ConfState,
   type Entry,
+  type EntryId,
   type HardState,
   type LightReady,
   type LogIndex,
@@ -165,6 +166,27 @@ export class RaftCore {
     ) {
       this.#rawNode.campaign();
     }
+  }
+
+  /** Makes a follower grant pre-votes and votes at once, until it hears from a leader again. */
+  forgetLeader(): void {
+    this.#assertStepping("forgetting the leader");
+    this.#rawNode.forgetLeader();
+  }
+
+  /**
+   * Starts an election as after a timeout. A node whose applied state is missing does not, because
+   * it should lead only if no other node can.
+   */
+  campaign(): void {
+    this.#assertStepping("a campaign");
+    if (!this.#rawNode.isStateMissing) {
+      this.#rawNode.campaign();
+    }
+  }
+
+  lastEntryId(): EntryId {
+    return this.#rawNode.lastEntryId();
   }
 
   readIndex(context: Uint8Array): StepResult {

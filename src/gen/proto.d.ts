@@ -19721,6 +19721,9 @@ export namespace raft {
             /** Hello requiresClientTls. */
             requiresClientTls: boolean;
 
+            /** Hello runId. */
+            runId: number;
+
             /**
              * Encodes the specified Hello message. Does not implicitly {@link raft.v1.Hello.verify|verify} messages.
              * @param message Hello message or plain object to encode
@@ -19786,6 +19789,9 @@ export namespace raft {
 
                 /** Hello requiresClientTls */
                 requiresClientTls?: (boolean|null);
+
+                /** Hello runId */
+                runId?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

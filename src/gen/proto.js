@@ -48904,6 +48904,7 @@ export const raft = $root.raft = (() => {
              * @property {number|null} [rulesVersion] Hello rulesVersion
              * @property {string|null} [clientAuthMode] Hello clientAuthMode
              * @property {boolean|null} [requiresClientTls] Hello requiresClientTls
+             * @property {number|null} [runId] Hello runId
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -49048,6 +49049,14 @@ export const raft = $root.raft = (() => {
             Hello.prototype.requiresClientTls = false;
 
             /**
+             * Hello runId.
+             * @member {number} runId
+             * @memberof raft.v1.Hello
+             * @instance
+             */
+            Hello.prototype.runId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified Hello message. Does not implicitly {@link raft.v1.Hello.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.Hello
@@ -49091,6 +49100,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 13, wireType 2 =*/106).string(message.clientAuthMode);
                 if (message.requiresClientTls != null && $Object.hasOwnProperty.call(message, "requiresClientTls") && message.requiresClientTls !== false)
                     writer.uint32(/* id 14, wireType 0 =*/112).bool(message.requiresClientTls);
+                if (message.runId != null && $Object.hasOwnProperty.call(message, "runId") && (typeof message.runId === "object" ? message.runId.low || message.runId.high : message.runId !== 0))
+                    writer.uint32(/* id 15, wireType 0 =*/120).uint64(message.runId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -49259,6 +49270,15 @@ export const raft = $root.raft = (() => {
                                 message.requiresClientTls = value;
                             else
                                 delete message.requiresClientTls;
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.runId = value;
+                            else
+                                delete message.runId;
                             continue;
                         }
                     }

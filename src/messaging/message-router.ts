@@ -1,3 +1,4 @@
+import type { EarlyElection } from "../core/leadership/early-election.ts";
 import type { ElectionGuard } from "../core/leadership/election-guard.ts";
 import type { LoopTasks } from "../core/loop-tasks.ts";
 import type { NodeCrashPoint } from "../core/crash-points.ts";
@@ -48,6 +49,7 @@ export interface MessageRouterOptions {
 
 export interface MessageRouterDependencies {
   readonly electionGuard: ElectionGuard;
+  readonly earlyElection: Pick<EarlyElection, "admits" | "route" | "stop">;
   readonly core: RaftCore;
   readonly processor: OutputProcessor;
   readonly proposals: Proposals;
@@ -165,7 +167,7 @@ export class MessageRouter {
         this.#receiveConfigChange(input);
         break;
       case "proposalUnsent":
-        this.#proposalRouter.receiveUnsent(input.message.entries);
+        this.#proposalRouter.receiveUnsent(input.message);
         break;
       case "peerDiscovery":
         this.#receiveDiscovery(input.peer);
@@ -243,6 +245,7 @@ export class MessageRouter {
       }
     } finally {
       this.#ticks.stop();
+      this.#dependencies.earlyElection.stop();
     }
   }
 
@@ -280,6 +283,7 @@ export class MessageRouter {
       observer.received(snapshot);
       core.receiveRaftMessage(snapshot);
     }
+    this.#dependencies.earlyElection.route();
     if (transfers.isAnyPending || this.#configChanges.length > 0) {
       this.#routeAdminRequests();
     }
@@ -293,7 +297,7 @@ export class MessageRouter {
    * that comes without the snapshot's data is refused here.
    */
   routeMessage(message: Message): void {
-    const { electionGuard, core, formats, logger } = this.#dependencies;
+    const { electionGuard, earlyElection, core, formats, logger } = this.#dependencies;
     if (message.type === "snapshot") {
       logger.warn("a snapshot without its state is refused", {
         from: message.from,
@@ -309,7 +313,7 @@ export class MessageRouter {
       this.#forwarded.add(message);
       return;
     }
-    if (electionGuard.admits(message)) {
+    if (electionGuard.admits(message) && earlyElection.admits(message)) {
       core.receiveRaftMessage(message);
     }
   }

@@ -1,3 +1,4 @@
+import { EarlyElection } from "../core/leadership/early-election.ts";
 import { ElectionGuard } from "../core/leadership/election-guard.ts";
 import { LoopTasks } from "../core/loop-tasks.ts";
 import { ClusterSpace } from "../core/space/cluster-space.ts";
@@ -57,6 +58,7 @@ export interface NodeParts {
   readonly reads: Reads;
   readonly transfers: LeadershipTransfers;
   readonly leadership: LeadershipListeners;
+  readonly earlyElection: EarlyElection;
   readonly jointExits: JointExits;
   readonly deadlines: DeadlineTimers;
   readonly peers: PeerDirectory;
@@ -213,6 +215,10 @@ export function createNodeParts(
     { nodeId, electionTicks: config.electionTicks, tickMs: options.tickMs },
     { core, storage, transport, clock, logger },
   );
+  const earlyElection = new EarlyElection(
+    { ...config, tickMs: options.tickMs },
+    { core, electionGuard, clock, wake: () => router.wake(), logger },
+  );
   const leadership = new LeadershipListeners({ nodeId, term: core.term() });
   const observer = new LoopObserver({
     ...requests,
@@ -235,6 +241,7 @@ export function createNodeParts(
     {
       ...requests,
       electionGuard,
+      earlyElection,
       core,
       processor,
       observer,
@@ -265,6 +272,7 @@ export function createNodeParts(
     serving,
     queries,
     leadership,
+    earlyElection,
     router,
   };
 }

@@ -6,7 +6,7 @@ import type { Premise } from "../core/requests/premise.ts";
 import type { PendingProposal, Proposals } from "../core/requests/proposals.ts";
 import type { RaftCore } from "../core/raft-core.ts";
 import { planTransfer } from "../core/leadership/transfer-plan.ts";
-import type { DropReason, Entry, NodeId } from "../raft/index.ts";
+import type { DropReason, MessageOf, NodeId } from "../raft/index.ts";
 import type { Storage } from "../storage/types.ts";
 import { assertNever } from "../utils/assert.ts";
 import type { ApplicationInput } from "./application-input.ts";
@@ -41,10 +41,10 @@ export class ProposalRouter {
   readonly #dependencies: ProposalRouterDependencies;
   #isHeld = false;
   /**
-   * True if the leader could not be reached, so that forwarding pauses until the next tick.
-   * Retrying in every iteration of the run loop would be a busy loop.
+   * The leader that could not be reached. Forwarding pauses until the next tick or another leader,
+   * because retrying in every iteration of the run loop would be a busy loop.
    */
-  #isUntilTick = false;
+  #unreached: NodeId | null = null;
 
   constructor(options: ProposalRouterOptions, dependencies: ProposalRouterDependencies) {
     this.#options = options;
@@ -53,7 +53,9 @@ export class ProposalRouter {
 
   /** True if the run loop's next iteration can append or forward proposals. */
   get hasWork(): boolean {
-    return !this.#isHeld && !this.#isUntilTick && this.#dependencies.proposals.queuedCount > 0;
+    const { core, proposals } = this.#dependencies;
+    const isPaused = this.#unreached !== null && this.#unreached === core.leader();
+    return !this.#isHeld && !isPaused && proposals.queuedCount > 0;
   }
 
   /**
@@ -64,18 +66,15 @@ export class ProposalRouter {
     this.#isHeld = false;
   }
 
-  /**
-   * Requeues forwarded proposals that the transport could not send. They wait for the next tick,
-   * when another leader may be known.
-   */
-  receiveUnsent(entries: readonly Entry[]): void {
+  /** Requeues forwarded proposals that the transport could not send. */
+  receiveUnsent({ to, entries }: MessageOf<"propose">): void {
     this.#dependencies.proposals.unsent(entries);
     this.#dependencies.proposals.hold("noLeader");
-    this.#isUntilTick = true;
+    this.#unreached = to;
   }
 
   tick(): void {
-    this.#isUntilTick = false;
+    this.#unreached = null;
   }
 
   /**

@@ -474,6 +474,11 @@ export class RawNode {
     return describeStatus(this.#raft);
   }
 
+  /** Returns the term and index of the log's last entry, which may not be durable yet. */
+  lastEntryId(): EntryId {
+    return this.#raft.log.lastEntryId();
+  }
+
   /** Returns all entries after `index`, or null if they are compacted, damaged or too large. */
   entriesAfter(index: LogIndex, maxBytes: number): readonly Entry[] | null {
     const { log } = this.#raft;

@@ -71,6 +71,7 @@ export interface GrpcTransportOptions {
    * Each stream that this node opens to a peer carries an epoch, an increasing number by which the
    * peer tells newer streams from older ones. This option is the epoch to count from. It is the
    * wall clock in microseconds, so it is practically always above the epochs used before a restart.
+   * It also tells the peers whether this node has restarted.
    */
   readonly epochStart: number;
   /**
@@ -151,6 +152,8 @@ export class GrpcTransport implements Transport {
    * disconnected.
    */
   readonly #introductions = new Map<NodeId, Introduction>();
+  /** The run id in each peer's latest stream of messages. */
+  readonly #runIds = new Map<NodeId, number | undefined>();
   readonly #snapshotSender: SnapshotSender;
   readonly #snapshotReceiver: SnapshotReceiver;
   readonly #watch: Disposable;
@@ -252,11 +255,10 @@ export class GrpcTransport implements Transport {
       }
     }
     const isRemoved = (nodeId: NodeId): boolean => this.#isRemoved(nodeId);
-    for (const nodeId of [...this.#introductions.keys()].filter(isRemoved)) {
-      this.#introductions.delete(nodeId);
-    }
-    for (const nodeId of [...this.#lastHosts.keys()].filter(isRemoved)) {
-      this.#lastHosts.delete(nodeId);
+    for (const known of [this.#introductions, this.#lastHosts, this.#runIds]) {
+      for (const nodeId of [...known.keys()].filter(isRemoved)) {
+        known.delete(nodeId);
+      }
     }
     this.#messageStreams.forgetRemoved(isRemoved);
     this.#snapshotStreams.forgetRemoved(isRemoved);
@@ -365,6 +367,7 @@ export class GrpcTransport implements Transport {
         this.#receiver?.discovered(hello.from);
       }
       this.#noteIntroduction(hello);
+      this.#reportConnected(hello);
       this.#links.get(hello.from.nodeId)?.retryNow();
       yield* receiveMessages(
         {
@@ -386,6 +389,7 @@ export class GrpcTransport implements Transport {
       );
     } finally {
       this.#messageStreams.release(stream);
+      this.#reportIfGone(hello.from.nodeId);
     }
   }
 
@@ -439,7 +443,7 @@ export class GrpcTransport implements Transport {
         queueBytesMax,
         silenceMaxMs: this.#timings.silenceMaxMs,
         pingIntervalMs: this.#timings.intervalMs,
-        reportIntervalMs: tickMs,
+        tickMs,
       },
       {
         dialer,
@@ -453,6 +457,7 @@ export class GrpcTransport implements Transport {
         tightVolumes: () => this.#receiver?.tightVolumes?.() ?? [],
         sawEpoch: (epoch) => this.#raiseEpoch(epoch),
         unreachable: (nodeId) => this.#receiver?.unreachable(nodeId),
+        cutOff: (nodeId) => this.#reportIfGone(nodeId),
         unsent: (proposal) => this.#receiver?.unsent?.(proposal),
         refused: (nodeId, reason, details) => {
           this.#receiver?.refused?.(nodeId, reason, details);
@@ -476,6 +481,7 @@ export class GrpcTransport implements Transport {
       toStoreId: peer.storeId,
       versions: this.#versions(),
       epoch: this.#epoch,
+      runId: this.#options.epochStart,
       rulesVersion: this.#options.rulesVersion ?? RULES_VERSION_FIRST,
       ...(introduction === undefined ? {} : { introduction }),
       ...(clientRules === undefined ? {} : { clientRules }),
@@ -495,6 +501,19 @@ export class GrpcTransport implements Transport {
   #noteIntroduction({ from, introduction }: Hello): void {
     if (introduction !== undefined) {
       this.#introductions.set(from.nodeId, introduction);
+    }
+  }
+
+  #reportConnected({ from: { nodeId }, runId }: Hello): void {
+    const isSameRun = runId !== undefined && runId === this.#runIds.get(nodeId);
+    this.#runIds.set(nodeId, runId);
+    this.#receiver?.connected?.(nodeId, { isSameRun });
+  }
+
+  #reportIfGone(nodeId: NodeId): void {
+    const isCutOff = this.#links.get(nodeId)?.isCutOff === true;
+    if (isCutOff && this.#messageStreams.find(nodeId) === undefined) {
+      this.#receiver?.gone?.(nodeId);
     }
   }
 

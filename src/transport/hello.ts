@@ -23,6 +23,8 @@ export interface Hello {
   readonly toStoreId: string;
   readonly versions: VersionRange;
   readonly epoch: number;
+  /** It changes whenever the caller restarts, and is missing if the caller does not say. */
+  readonly runId?: number;
   /** How clients reach the caller. It is missing if the caller serves no clients. */
   readonly introduction?: Introduction;
   /** It is missing if the caller requires nothing of its clients, or does not say. */

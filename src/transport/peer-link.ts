@@ -38,6 +38,11 @@ const TIMED_FRAMES = 1024;
  * election timeout, because a rotation may accept both credentials for only a second or two.
  */
 const RENEWAL_CHECK_MS = 500;
+/**
+ * How long a new stream may take to open after the previous one has ended, before the peer counts
+ * as cut off. A connection to an address that is gone neither opens nor fails.
+ */
+const REOPEN_TICKS = 2;
 /** The most IP addresses of one peer whose failures are remembered. */
 const FAILED_HOSTS_MAX = 16;
 /** The gRPC status code with which a peer refuses a handshake that it will never accept. */
@@ -54,8 +59,8 @@ export interface PeerLinkOptions {
   readonly silenceMaxMs: number;
   /** The interval between keepalive frames on an idle stream. */
   readonly pingIntervalMs: number;
-  /** Minimum interval between two reports that the peer is unreachable. */
-  readonly reportIntervalMs: number;
+  /** The Raft tick, which is also the least time between reports that the peer is unreachable. */
+  readonly tickMs: number;
 }
 
 export interface PeerLinkDependencies {
@@ -91,6 +96,8 @@ export interface PeerLinkDependencies {
    */
   readonly sawEpoch: (epoch: number) => void;
   readonly unreachable: (nodeId: NodeId) => void;
+  /** Called whenever a connection has failed or is overdue, so that `isCutOff` is true. */
+  readonly cutOff: (nodeId: NodeId) => void;
   /**
    * Returns a proposal to the node if it was never written to a connection, so that it can safely
    * be sent again.
@@ -171,6 +178,8 @@ export class PeerLink {
   #failedHosts: readonly string[] = [];
   /** True if the last connection attempt failed because the peer is in another cluster. */
   #isElsewhere = false;
+  #isCutOff = false;
+  #reopenTimer: Disposable | null = null;
   /**
    * The text of the last connection failure that was logged as a warning. If the same failure
    * repeats, it is logged only at debug level.
@@ -217,6 +226,11 @@ export class PeerLink {
     return endpoint === null || call.remoteHost === null
       ? { ...this.peer, address }
       : { ...this.peer, address: formatHostPort({ ...endpoint, host: call.remoteHost }) };
+  }
+
+  /** True from when a connection has failed, or a lost one is overdue, until a stream opens. */
+  get isCutOff(): boolean {
+    return this.#isCutOff;
   }
 
   get contact(): PeerContact {
@@ -301,6 +315,7 @@ export class PeerLink {
     this.#watch[Symbol.dispose]();
     this.#renewal[Symbol.dispose]();
     this.#reportTimer?.[Symbol.dispose]();
+    this.#reopenTimer?.[Symbol.dispose]();
     this.#giveBack(this.#queue.clear().proposals);
     if (state.name === "waiting") {
       state.timer[Symbol.dispose]();
@@ -395,6 +410,8 @@ export class PeerLink {
       const { address } = this.#state;
       this.#state = { name: "open", call, address, sinceMs: this.#heardAtMs };
       this.#loggedFailure = null;
+      this.#isCutOff = false;
+      this.#reopenTimer?.[Symbol.dispose]();
       metrics.connected();
       const host = call.remoteHost;
       if (host !== null) {
@@ -434,11 +451,26 @@ export class PeerLink {
         refused(this.peer.nodeId, reason, { isRemoved, isAbandoned });
       }
     }
-    const delayMs = backoff.nextMs();
+    // One immediate attempt tells a dead peer from a reset connection. A stream that ended right
+    // after it had opened gets none, so that this cannot become a busy loop.
+    const { tickMs } = this.#options;
+    const wasSteady = state.name === "open" && clock.now() - state.sinceMs >= tickMs;
+    const delayMs = wasSteady ? 0 : backoff.nextMs();
     this.#state = { name: "waiting", timer: clock.after(delayMs, () => this.#open()) };
     const dropped = this.#queue.clear();
     this.#drop(dropped.count);
     this.#giveBack(dropped.proposals);
+    if (state.name === "open") {
+      this.#reopenTimer = clock.after(REOPEN_TICKS * tickMs, () => this.#cutOff());
+    } else if (error?.detail.code !== "SUPERSEDED") {
+      this.#cutOff();
+    }
+  }
+
+  #cutOff(): void {
+    this.#isCutOff = true;
+    this.#reopenTimer?.[Symbol.dispose]();
+    this.#dependencies.cutOff(this.peer.nodeId);
   }
 
   #noteFailedHost(host: string | null): void {
@@ -474,7 +506,7 @@ export class PeerLink {
 
   /**
    * Counts lost messages, if any, and reports the peer as unreachable. If the last report was less
-   * than `reportIntervalMs` ago, the report is delayed until that interval has passed.
+   * than a tick ago, the report is delayed until a tick has passed.
    */
   #drop(count: number): void {
     const { clock, metrics } = this.#dependencies;
@@ -482,7 +514,7 @@ export class PeerLink {
       metrics.dropped(count);
     }
     metrics.queued(this.#queue.size);
-    const waitMs = this.#reportedAtMs + this.#options.reportIntervalMs - clock.now();
+    const waitMs = this.#reportedAtMs + this.#options.tickMs - clock.now();
     if (waitMs <= 0) {
       this.#report();
     } else {

@@ -119,6 +119,17 @@ export interface TransportReceiver {
   discovered(peer: PeerAddress): void;
   unreachable(nodeId: NodeId): void;
   /**
+   * A peer's process seems to have ended: its stream has ended, and a new connection to it has
+   * failed or has not opened within two ticks. A mistake can cost an election, but never data. If a
+   * transport does not report this, a crashed leader is replaced after the election timeout.
+   */
+  gone?(nodeId: NodeId): void;
+  /**
+   * A peer has opened a stream. `isSameRun` is true only if the peer is known not to have restarted
+   * since its previous stream. A transport that reports `gone` must report this too.
+   */
+  connected?(nodeId: NodeId, details: { readonly isSameRun: boolean }): void;
+  /**
    * A proposal of this node was never written to a connection and never will be. So it can be sent
    * again without risk of a duplicate.
    */

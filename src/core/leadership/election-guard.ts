@@ -99,6 +99,11 @@ export class ElectionGuard {
     this.#observedAtMs = dependencies.clock.now();
   }
 
+  /** True while this node must not take part in elections. */
+  get isHeld(): boolean {
+    return this.#isHeld;
+  }
+
   /**
    * Decides for the first time whether this node may take part in elections. It is called once,
    * before the run loop's first iteration.

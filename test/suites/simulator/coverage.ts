@@ -6,6 +6,8 @@ export const COUNTERS = [
   "leaderChanges",
   "crashes",
   "lossyCrashes",
+  "crashesNoticed",
+  "falseAlarms",
   "snapshotInstalls",
   "configurationChanges",
   "jointChanges",
@@ -87,6 +89,8 @@ type Requirements = readonly (readonly [Counter, number])[];
 const REQUIRED: Requirements = [
   ["leaderChanges", 5000],
   ["lossyCrashes", 2000],
+  ["crashesNoticed", 500],
+  ["falseAlarms", 200],
   ["snapshotInstalls", 500],
   ["configurationChanges", 1000],
   ["jointChanges", 200],

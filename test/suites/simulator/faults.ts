@@ -7,6 +7,7 @@ import { Ambushes, OCCASIONS } from "./ambush.ts";
 import type { DamageDriver } from "./damage/damage-driver.ts";
 import { continueRollout } from "./definition/rollout.ts";
 import type { History } from "./history.ts";
+import { LostConnections } from "./lost-connections.ts";
 import type { MembershipDriver } from "./membership.ts";
 import type { Life, SimProcess } from "./node.ts";
 import { FAULT_KINDS, type FaultKind } from "./options.ts";
@@ -25,6 +26,7 @@ export class Nemesis {
   readonly #skipped: ReadonlySet<number>;
   readonly #times: Random;
   readonly #ambushes: Ambushes;
+  readonly #connections: LostConnections;
   readonly #done: number[] = [];
   #number = 0;
   #isOver = false;
@@ -46,6 +48,8 @@ export class Nemesis {
     this.#times = dependencies.simulation.world.random("fault-times");
     this.#ambushes = new Ambushes(dependencies);
     dependencies.simulation.checks.add(this.#ambushes);
+    this.#connections = new LostConnections(dependencies);
+    dependencies.simulation.checks.add(this.#connections);
   }
 
   /** Numbers of the faults that came. */
@@ -86,7 +90,10 @@ export class Nemesis {
     if (text !== null) {
       this.#done.push(number);
       coverage.fault(kind);
-      world.trace.emit({ kind: "fault", number, text: `${kind}: ${text}` });
+      // A false alarm accompanies other faults instead of having a weight, so no profile lacks it.
+      const alarm = this.#connections.raiseFalseAlarm(world.random(`alarm-${number}`));
+      const texts = alarm === null ? text : `${text}; ${alarm}`;
+      world.trace.emit({ kind: "fault", number, text: `${kind}: ${texts}` });
     }
   }
 

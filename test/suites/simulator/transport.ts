@@ -21,6 +21,8 @@ export class SimTransport implements Transport {
   readonly #network: SimNetwork;
   /** Which life of each peer has introduced itself. */
   readonly #introduced = new Map<NodeId, Life>();
+  /** The peers that were reported as gone, and whether each will say if it has restarted. */
+  readonly #lost = new Map<NodeId, { readonly tellsRun: boolean }>();
   #receiver: TransportReceiver | null = null;
   #peers: ReadonlyMap<NodeId, PeerAddress> = new Map();
 
@@ -92,11 +94,25 @@ export class SimTransport implements Transport {
       : (this.#network.find(this, peer)?.life.version ?? null);
   }
 
+  /** Reports a peer as gone. Its next message then arrives on a new stream. */
+  lose(nodeId: NodeId, peer: { readonly tellsRun: boolean }): void {
+    this.#lost.set(nodeId, peer);
+    this.receiver?.gone?.(nodeId);
+  }
+
   /** Called by the network: the sender's identity fits. */
   deliver(message: Message, sender: { readonly peer: PeerAddress; readonly life: Life }): void {
-    if (this.#introduced.get(message.from) !== sender.life) {
+    const isSameLife = this.#introduced.get(message.from) === sender.life;
+    if (!isSameLife) {
       this.#introduced.set(message.from, sender.life);
       this.receiver?.discovered(sender.peer);
+    }
+    const lost = this.#lost.get(message.from);
+    // A late message from a process that has ended opens no stream.
+    if ((!isSameLife || lost !== undefined) && !sender.life.isDead) {
+      this.#lost.delete(message.from);
+      const isSameRun = isSameLife && lost?.tellsRun === true;
+      this.receiver?.connected?.(message.from, { isSameRun });
     }
     this.receiver?.receive(message);
   }

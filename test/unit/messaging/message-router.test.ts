@@ -145,6 +145,7 @@ async function setUp(
         { nodeId: 1, electionTicks: DEFAULT_RAFT_CONFIG.electionTicks, tickMs: TICK_MS },
         { core, storage, transport, clock, logger },
       ),
+      earlyElection: { admits: () => true, route: ignore, stop: ignore },
       core,
       processor,
       observer: { received: ignore, ticked: ignore, finished: ignore },

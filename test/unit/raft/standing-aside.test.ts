@@ -34,6 +34,9 @@ describe("a leader that stands aside", () => {
     cluster.tick(1, 20);
 
     expect(leader.raw.status().role).toBe("follower");
+    const last = leader.raw.lastEntryId();
+    expect(cluster.node(3).raw.lastEntryId()).toEqual(last);
+    expect(cluster.node(2).raw.lastEntryId()).toEqual({ term: last.term, index: last.index - 1 });
     expect(leader.settle().filter(({ type }) => type === "timeoutNow")).toMatchObject([{ to: 3 }]);
   });
 });

@@ -124,6 +124,7 @@ function createLink(
   const clock = new ManualClock();
   const dialer = new FakeDialer();
   const unreachable: number[] = [];
+  const cutOffs: number[] = [];
   const refusals: (readonly [number, string])[] = [];
   const unsent: string[] = [];
   const lastHosts = new Map<number, string>();
@@ -136,7 +137,7 @@ function createLink(
       queueBytesMax: 8 * 1024 * 1024,
       silenceMaxMs: options.silenceMs ?? SILENCE_MS,
       pingIntervalMs: (options.silenceMs ?? SILENCE_MS) / 4,
-      reportIntervalMs: TICK_MS,
+      tickMs: TICK_MS,
     },
     {
       dialer,
@@ -162,11 +163,12 @@ function createLink(
         epoch = Math.max(epoch, seen);
       },
       unreachable: (nodeId) => unreachable.push(nodeId),
+      cutOff: () => cutOffs.push(clock.now()),
       unsent: ({ entries }) => unsent.push(...entries.map(({ data }) => text(data))),
       refused: (nodeId, reason) => refusals.push([nodeId, reason]),
     },
   );
-  return { lastHosts, link, clock, dialer, registry, unreachable, refusals, unsent };
+  return { lastHosts, link, clock, dialer, registry, unreachable, cutOffs, refusals, unsent };
 }
 
 function append(index: number, bytes: number): PeerMessage {
@@ -201,6 +203,50 @@ function propose(command: string): PeerMessage {
     ],
   };
 }
+
+describe("the end of a peer's stream", () => {
+  function endStream(afterMs: number): ReturnType<typeof createLink> {
+    const parts = createLink();
+    parts.dialer.last.accept();
+    parts.clock.advance(afterMs);
+    parts.dialer.last.fail();
+    parts.clock.advance(0);
+    return parts;
+  }
+
+  it("cuts the peer off as soon as one immediate attempt has failed, until a stream opens", () => {
+    const { link, dialer, clock, cutOffs } = endStream(TICK_MS);
+    expect([dialer.calls.length, link.isCutOff]).toEqual([2, false]);
+
+    dialer.last.fail();
+    clock.advance(49);
+    expect([dialer.calls.length, link.isCutOff, cutOffs]).toEqual([2, true, [TICK_MS]]);
+
+    clock.advance(1);
+    dialer.last.accept();
+    clock.advance(3 * TICK_MS);
+    expect([link.isCutOff, cutOffs]).toEqual([false, [TICK_MS]]);
+  });
+
+  it("cuts the peer off after two ticks if the new connection neither opens nor fails", () => {
+    const { clock, cutOffs } = endStream(TICK_MS);
+    clock.advance(5 * TICK_MS);
+    expect(cutOffs).toEqual([3 * TICK_MS]);
+  });
+
+  it("means nothing if the new stream opens in time, even after this node has redialed", () => {
+    const { link, dialer, clock, cutOffs } = endStream(TICK_MS);
+    link.redial();
+    clock.advance(2 * TICK_MS - 1);
+    dialer.last.accept();
+    clock.advance(3 * TICK_MS);
+    expect(cutOffs).toEqual([]);
+  });
+
+  it("is followed by a pause if the stream had only just opened", () => {
+    expect(endStream(TICK_MS - 1).dialer.calls).toHaveLength(1);
+  });
+});
 
 describe("the link to a peer", () => {
   it("moves to a stream with new credentials soon, without losing a message", async () => {

@@ -237,6 +237,30 @@ mutants:
         after: |-
           }
               if (raft.role.name === "leader" && raft.heartbeat
+  - name: early-election-without-pre-votes
+    group: core
+    rule: "one mistaken member cannot depose its leader"
+    source: "docs/decisions/consensus.md"
+    killedBy: integration
+    suites: [test/unit/core/early-election.test.ts]
+    edits:
+      - file: src/core/leadership/early-election.ts
+        before: |-
+          this.#options.preVote && this.#options.checkQuorum
+        after: |-
+          this.#options.preVote || this.#options.checkQuorum
+  - name: crash-counts-as-false-alarm
+    group: core
+    rule: "a leader that has restarted never suspends early elections"
+    source: "docs/decisions/consensus.md"
+    killedBy: integration
+    suites: [test/unit/core/early-election.test.ts]
+    edits:
+      - file: src/core/leadership/false-alarms.ts
+        before: |-
+          suspect !== undefined && isSameRun
+        after: |-
+          suspect !== undefined && (isSameRun || nodeId > 0)
   - name: second-page-never-applied
     group: core
     rule: "committed entries that did not fit into one page are in the next one"
