@@ -1,4 +1,4 @@
-import type { Client, Metadata } from "@grpc/grpc-js";
+import { type Client, connectivityState, type Metadata } from "@grpc/grpc-js";
 import { AUTH, KV, MAINTENANCE } from "../gen/methods.ts";
 import { etcdserverpb } from "../gen/proto.js";
 import { ConnectionTraffic } from "../grpc/connection-traffic.ts";
@@ -16,6 +16,7 @@ import { callFailed, mayAskAnother, unless } from "./call-failure.ts";
 import { connectionProblem } from "./connection-problem.ts";
 import { EtcdError } from "./etcd-error.ts";
 import { PinnedConnection } from "./pinned-connection.ts";
+import { createDeferred } from "../utils/deferred.ts";
 import { onAbort } from "../utils/on-abort.ts";
 
 export interface KeyValueRow {
@@ -314,7 +315,10 @@ export class KvClient {
     return this.#metadata;
   }
 
-  /** Connects to the first endpoint that accepts a connection. Returns null if none does. */
+  /**
+   * Connects to the first endpoint that accepts a connection. Returns null if none does. A member
+   * that refuses may have crashed or be starting, so it is waited for only after the others.
+   */
   async #connect(
     endpoints: readonly string[],
     deadline: number,
@@ -328,17 +332,23 @@ export class KvClient {
       security = null,
       answerBytesMax = ANSWER_BYTES_MAX,
     } = this.#options;
-    for (const [at, endpoint] of endpoints.entries()) {
+    const queue = endpoints.map((endpoint) => ({ endpoint, isPatient: endpoints.length === 1 }));
+    for (const [at, { endpoint, isPatient }] of queue.entries()) {
       signal.throwIfAborted();
-      const left = endpoints.length - at;
+      const left = queue.length - at;
       const share = Math.max(CONNECT_SHARE_MIN_MS, (deadline - Date.now()) / left);
       const connectMs = Math.min(connectMaxMs, share);
       const options = { isShared, traffic, answerBytesMax, security, silenceMaxMs };
       const client = openChannel(endpoint, options);
-      if (await connected(client, { deadline: Date.now() + connectMs, signal })) {
+      const limits = { deadline: Date.now() + connectMs, signal, isPatient };
+      const outcome = await connected(client, limits);
+      if (outcome === "ready") {
         return { client, endpoint };
       }
       client.close();
+      if (outcome === "refused") {
+        queue.push({ endpoint, isPatient: true });
+      }
     }
     return null;
   }
@@ -429,16 +439,27 @@ export function prefixRange(prefix: Uint8Array): {
     : { key: prefix, rangeEnd: Uint8Array.from([...end, last + 1]) };
 }
 
-function connected(
+/** With `isPatient`, the wait goes on after a failed attempt, which the channel repeats. */
+async function connected(
   client: Client,
-  limits: { readonly deadline: number; readonly signal: AbortSignal },
-): Promise<boolean> {
-  const { deadline, signal } = limits;
-  return new Promise((resolve, reject) => {
-    const listening = onAbort(signal, () => reject(signal.reason));
-    client.waitForReady(deadline, (error) => {
-      listening[Symbol.dispose]();
-      resolve(error === undefined);
-    });
-  });
+  limits: { readonly deadline: number; readonly signal: AbortSignal; readonly isPatient: boolean },
+): Promise<"ready" | "refused" | "overdue"> {
+  const { deadline, signal, isPatient } = limits;
+  const channel = client.getChannel();
+  for (;;) {
+    signal.throwIfAborted();
+    const state = channel.getConnectivityState(true);
+    if (state === connectivityState.READY) {
+      return "ready";
+    }
+    if (state === connectivityState.TRANSIENT_FAILURE && !isPatient) {
+      return "refused";
+    }
+    const changed = createDeferred<Error | undefined>();
+    using _listening = onAbort(signal, () => changed.reject(signal.reason));
+    channel.watchConnectivityState(state, deadline, changed.resolve);
+    if ((await changed.promise) !== undefined) {
+      return "overdue";
+    }
+  }
 }

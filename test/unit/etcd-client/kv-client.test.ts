@@ -6,6 +6,7 @@ import { saveFromAnyMember } from "../../../src/backup/adapters/member-snapshot.
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { serve, serveHalfSnapshot } from "../../support/fake-kv-server.ts";
 import type { Answer } from "../../support/fake-kv-server.ts";
+import { freeAddress, freePort } from "../../support/free-port.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { useRunningTime } from "./running-time.ts";
 
@@ -61,6 +62,30 @@ describe("the key-value client", () => {
       timeoutMs: 3000,
       signal: SIGNAL,
     });
+
+    expect(await client.delete(KEY, { prefix: true })).toBe(3);
+  });
+
+  it("does not wait for an endpoint that refuses while another one accepts", async () => {
+    const endpoint = await serve({ DeleteRange: (_call, done) => done(null, { deleted: 3 }) });
+    // The first endpoint's share of this timeout is longer than any test may run.
+    const options = { timeoutMs: 100 * WAIT_MAX_MS, signal: SIGNAL };
+    const client = new KvClient({ ...options, endpoints: [await freeAddress(), endpoint] });
+
+    expect(await client.delete(KEY, { prefix: true })).toBe(3);
+  });
+
+  it("returns to an endpoint that has refused, in case its member was starting", async () => {
+    const endpoint = await serve({ DeleteRange: (_call, done) => done(null, { deleted: 3 }) });
+    let attempts = 0;
+    const [port, nowhere] = [Number(endpoint.split(":").at(-1)), await freePort()];
+    const starting = await TcpProxy.start(() => {
+      attempts += 1;
+      return { host: "127.0.0.1", port: attempts === 1 ? nowhere : port };
+    });
+    onTestFinished(() => starting.close());
+    const endpoints = [starting.address, await freeAddress()];
+    const client = new KvClient({ endpoints, timeoutMs: WAIT_MAX_MS, signal: SIGNAL });
 
     expect(await client.delete(KEY, { prefix: true })).toBe(3);
   });

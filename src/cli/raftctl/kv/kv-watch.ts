@@ -1,6 +1,7 @@
 import { KV } from "../../../gen/methods.ts";
 import { EtcdError, isUnavailable } from "../../../etcd-client/etcd-error.ts";
 import type { Change } from "../../../model/changes.ts";
+import { Backoff } from "../../../utils/backoff.ts";
 import { escapeUnprintable } from "../../../utils/printable-bytes.ts";
 import { errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
@@ -20,7 +21,8 @@ import type { CommandContext } from "../shell/context.ts";
 import { pause } from "../../../utils/pause.ts";
 import { field, requireKey } from "./kv.ts";
 
-const RETRY_MS = 500;
+/** The first retry comes almost at once, because another member can usually go on. */
+const RETRY = { baseMs: 10, maxMs: 1000 };
 /**
  * How often an idle watch asks for the cluster's revision. It resumes from there after a failure,
  * so that a compaction of other keys' history does not end it.
@@ -82,7 +84,9 @@ class KeyWatch {
   /** @throws CliError if the watch cannot begin, or cannot continue without missing a change. */
   async run(): Promise<void> {
     const { terminal, signal } = this.#context;
+    const backoff = new Backoff(RETRY, { random: Math.random });
     while (!signal.aborted) {
+      const startMs = performance.now();
       try {
         await this.#watchAtNextMember();
       } catch (error) {
@@ -98,7 +102,11 @@ class KeyWatch {
         }
         this.#isInterrupted = true;
       }
-      await pause(RETRY_MS, signal);
+      // A slow failure resets the pause too, which still allows only about one attempt a second.
+      if (performance.now() - startMs >= RETRY.maxMs) {
+        backoff.reset();
+      }
+      await pause(backoff.nextMs(), signal);
     }
   }
 
