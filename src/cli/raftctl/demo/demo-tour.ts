@@ -230,17 +230,18 @@ export class DemoTour {
       throw failed("no leader to kill");
     }
     this.#display.event(`kill -9 ${process.pid}: ${leader.pod}, the leader in term ${term}`);
-    const startMs = this.#clock.now();
+    const { meter } = this.#writers;
+    meter.mark();
     signalProcess(process, "SIGKILL");
     await this.#until("another one leads", () => (this.#leader()?.term ?? 0) > term);
-    const ledMs = this.#clock.now() - startMs;
     const next = this.#leader()?.pod ?? "nobody";
     await this.#untilWritten(WRITES_SEEN);
+    const gapMs = Math.round(meter.longestSinceMarkMs);
     await this.#until(
       "the killed node is back",
       () => this.#pids().get(pod.ordinal) !== process.pid && this.#isReady(5),
     );
-    return `${leader.pod} killed, ${next} leads after ${(ledMs / 1000).toFixed(1)} s`;
+    return `${leader.pod} killed, ${next} leads, writes paused for ${gapMs} ms`;
   }
 
   async #readBack(): Promise<string> {

@@ -8,6 +8,7 @@ const BUCKET_MS = 250;
 export class WriteMeter {
   #acknowledged = 0;
   #longestPauseMs = 0;
+  #longestSinceMarkMs = 0;
   #lastMs: number | null = null;
   #firstMs: number | null = null;
   #buckets: { readonly startMs: number; count: number }[] = [];
@@ -21,7 +22,17 @@ export class WriteMeter {
     return this.#lastMs;
   }
 
+  /** The longest time between two acknowledged writes that has ended since `mark` was called. */
+  get longestSinceMarkMs(): number {
+    return this.#longestSinceMarkMs;
+  }
+
+  mark(): void {
+    this.#longestSinceMarkMs = 0;
+  }
+
   count(nowMs: number): void {
+    this.#longestSinceMarkMs = Math.max(this.#longestSinceMarkMs, nowMs - (this.#lastMs ?? nowMs));
     this.#longestPauseMs = this.longestPauseMs(nowMs);
     this.#lastMs = nowMs;
     this.#firstMs ??= nowMs;

@@ -91,6 +91,10 @@ describe("the meter of writes", () => {
     expect(meter.perSecond(9000)).toBe(0);
     meter.count(6000);
     expect(meter.longestPauseMs(6000)).toBe(1010);
+    meter.mark();
+    meter.count(6040);
+    meter.count(6050);
+    expect([meter.longestSinceMarkMs, meter.longestPauseMs(6050)]).toEqual([40, 1010]);
   });
 });
 
