@@ -32,6 +32,7 @@ const BUNDLED = [
   "operator/kube-runtime/client-node",
   "operator/cluster-certificates/x509",
   "backup/buckets/proxy-client",
+  "backup/encryption/age-library",
   "backup/s3/s3-client",
   "backup/azure/azure-client",
   "backup/gcs/gcs-client",
@@ -102,6 +103,8 @@ export const options = {
   format: "esm",
   target: "node20.19",
   logLevel: "warning",
+  // The age library has no option for its cipher. The build fails if it imports another one.
+  alias: { "@noble/ciphers/chacha.js": "./src/backup/encryption/node-chacha.ts" },
 };
 
 /**
@@ -155,6 +158,7 @@ async function joinSources(folder) {
  * for users who install the package. So the package contains the client, bundled in one file with its dependencies.
  *
  * The certificate library and the libraries for buckets are bundled too, because only the operator and backups need them: others would install more than 100 packages for nothing.
+ * The age library is bundled so that its cipher can be replaced.
  */
 async function bundleModule(folder, module) {
   const { build } = await import("esbuild");

@@ -8,6 +8,7 @@ const BUNDLED = [
   "operator/kube-runtime/client-node.ts",
   "operator/cluster-certificates/x509.ts",
   "backup/buckets/proxy-client.ts",
+  "backup/encryption/age-library.ts",
   "backup/s3/s3-client.ts",
   "backup/azure/azure-client.ts",
   "backup/gcs/gcs-client.ts",

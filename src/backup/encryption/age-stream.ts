@@ -1,7 +1,7 @@
-import { Decrypter, Encrypter, type Stanza } from "age-encryption";
 import { peek } from "../../utils/peek.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { BackupError } from "../backup-error.ts";
+import { Decrypter, Encrypter, type Stanza } from "./age-library.ts";
 
 /**
  * The largest age header that is accepted, which is enough for 80 post-quantum recipients. Without

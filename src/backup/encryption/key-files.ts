@@ -1,7 +1,7 @@
 import { createReadStream } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { Encrypter, identityToRecipient } from "age-encryption";
+import { Encrypter, identityToRecipient } from "./age-library.ts";
 import { errorCode, errorText } from "../../utils/thrown.ts";
 import { joinPieces } from "../backup-destination.ts";
 import { BackupError } from "../backup-error.ts";

@@ -41,6 +41,13 @@ it.each(["demo", "local up"])("it refuses `%s`, which needs a node", (command) =
   ]);
 });
 
+it("it encrypts with the cipher of Node.js", () => {
+  const code = readFileSync(program, "utf8");
+
+  expect(code).toContain("// src/backup/encryption/node-chacha.ts");
+  expect(code).not.toContain("node_modules/@noble/ciphers/chacha.js");
+});
+
 it("it contains the licences of its packages", () => {
   expect(readFileSync(join(folder, "kubectl-raft.licenses.txt"), "utf8")).toContain("protobufjs");
 });
