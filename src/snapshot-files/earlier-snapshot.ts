@@ -3,17 +3,17 @@ import {
   StateOutline,
 } from "../state-machine/kv/snapshots/earlier-revision.ts";
 import { ConfigurationError } from "../process/process-outcome.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { SnapshotContent } from "./snapshot.ts";
 
 /**
  * Returns a snapshot of the state as it was at an earlier revision, with the history until then.
  *
  * @throws ConfigurationError if the snapshot does not have that revision.
  */
-export async function earlierSnapshot(
-  snapshot: Snapshot,
+export async function earlierSnapshot<S extends SnapshotContent>(
+  snapshot: S,
   { revision }: { readonly revision: number },
-): Promise<Snapshot> {
+): Promise<S> {
   const outline = new StateOutline(revision);
   await snapshot.stageTo(outline);
   const first = Math.max(1, outline.compactedRevision);

@@ -2,7 +2,7 @@ import { LaterRevisionStage } from "../state-machine/kv/snapshots/later-revision
 import { FORMAT_VERSION_COMPACTION } from "../model/format-versions.ts";
 import type { Loss } from "../model/after-loss.ts";
 import { LOST_REVISIONS, RAISE_MIN, raisedRevision } from "../model/raised-revision.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { SnapshotContent } from "./snapshot.ts";
 
 /**
  * Returns a snapshot with the same keys and values, whose current revision is higher by `later`
@@ -10,7 +10,10 @@ import type { Snapshot } from "./snapshot.ts";
  * custom state machine has no revisions in its rows, so only the index at which its log begins
  * changes.
  */
-export function laterSnapshot(snapshot: Snapshot, { later }: { readonly later: number }): Snapshot {
+export function laterSnapshot<S extends SnapshotContent>(
+  snapshot: S,
+  { later }: { readonly later: number },
+): S {
   if (snapshot.custom !== undefined) {
     return { ...snapshot, revision: snapshot.revision + later };
   }
@@ -31,7 +34,7 @@ export function laterSnapshot(snapshot: Snapshot, { later }: { readonly later: n
  * Returns the state with which a restored cluster begins, unless its owner keeps the revision.
  * `before` is the revision that an earlier attempt has chosen, which is used again if it is enough.
  */
-export function raisedSnapshot(saved: Snapshot, loss: Loss, before = 0): Snapshot {
+export function raisedSnapshot<S extends SnapshotContent>(saved: S, loss: Loss, before = 0): S {
   const highestKnown = Math.max(loss.highestKnown, saved.revision);
   const revision =
     before >= highestKnown + RAISE_MIN ? before : raisedRevision({ ...loss, highestKnown });

@@ -6,7 +6,7 @@ import { FORMAT_VERSION_USERS } from "../model/format-versions.ts";
 import { TABLE_AUTH } from "../state-machine/kv/rows/layout.ts";
 import { stageWithAuth } from "./restored-users.ts";
 import { writeInGroups } from "./row-stages.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { SnapshotContent } from "./snapshot.ts";
 
 /** The names of the users that a backup has, and the key prefixes of its tenants. */
 export interface SavedUsers {
@@ -25,10 +25,10 @@ export interface SavedUsers {
  * again, because its credentials may have been revoked since the backup. The users keep their keys.
  * `mode` replaces the saved authentication mode, and `found` is called with each restore.
  */
-export function lockingUsers(
-  snapshot: Snapshot,
+export function lockingUsers<S extends SnapshotContent>(
+  snapshot: S,
   { mode, found }: { readonly mode: AuthMode | null; readonly found: (users: SavedUsers) => void },
-): Snapshot {
+): S {
   const needed = mode === null || mode === "Off" ? 0 : FORMAT_VERSION_USERS;
   return {
     ...snapshot,

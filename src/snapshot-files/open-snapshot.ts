@@ -5,11 +5,11 @@ import { ConfigurationError } from "../process/process-outcome.ts";
 import { isBboltFile } from "./etcd/bbolt-file.ts";
 import { inflated, isDeflated, isZip, unpackingAdvice, unzipped } from "./compressed-snapshot.ts";
 import { type DigestRule, openEtcdSnapshot } from "./etcd/etcd-snapshot.ts";
-import { openOwnSnapshot, type SnapshotSource } from "./own-snapshot.ts";
+import { type SnapshotSource, unverifiedOwnSnapshot } from "./own-snapshot.ts";
 import { copyToScratch, type ScratchFile } from "./scratch-file.ts";
 import { fileAt, readPieces, type SeekableFile } from "./seekable-file.ts";
-import type { Snapshot } from "./snapshot.ts";
-import { isOwnSnapshot } from "./snapshot-header.ts";
+import { type OpenedSnapshot, type Snapshot, verified } from "./snapshot.ts";
+import { isOwnSnapshot, readHeader } from "./snapshot-header.ts";
 import { GIB } from "../utils/byte-units.ts";
 
 /**
@@ -65,9 +65,30 @@ export async function openSnapshot(
   input: string | SnapshotInput,
   options: OpenOptions = {},
 ): Promise<Snapshot> {
+  return await openLayers(input, options, verified);
+}
+
+/**
+ * Like `openSnapshot`, but reads only the header of a snapshot in this project's own format, so
+ * that a new volume can be filled in the same pass that verifies the file.
+ */
+export async function openUnverified(
+  input: string | SnapshotInput,
+  options: OpenOptions = {},
+): Promise<OpenedSnapshot> {
+  return await openLayers(input, options, (snapshot) => snapshot);
+}
+
+async function openLayers<T>(
+  input: string | SnapshotInput,
+  options: OpenOptions,
+  finish: (snapshot: OpenedSnapshot) => T | Promise<T>,
+): Promise<T> {
   const reader = new LayerReader(options);
   try {
-    return await reader.open(typeof input === "string" ? { kind: "file", path: input } : input);
+    return await finish(
+      await reader.open(typeof input === "string" ? { kind: "file", path: input } : input),
+    );
   } catch (error) {
     reader.release();
     throw error;
@@ -88,12 +109,13 @@ class LayerReader {
     this.#bytesMax = options.unpackedBytesMax ?? UNPACKED_BYTES_MAX;
   }
 
-  async open(input: SnapshotInput): Promise<Snapshot> {
+  async open(input: SnapshotInput): Promise<OpenedSnapshot> {
     let layer = await this.#outermost(input);
     for (let removed = 0; removed <= LAYERS_MAX; removed += 1) {
       const start = await readStart(layer.read(), SNAPSHOT_BLOCK_BYTES);
       if (isOwnSnapshot(start)) {
-        return await openOwnSnapshot(this.#watched(layer));
+        const header = readHeader(layer.name, start.subarray(0, SNAPSHOT_BLOCK_BYTES));
+        return unverifiedOwnSnapshot(this.#watched(layer), header);
       }
       if (isBboltFile(start)) {
         const { digest = "required", signal } = this.#options;

@@ -310,6 +310,8 @@ class ReplayedRows {
     }
     const swept = { revision, next: { revision: revision + 1, sub: 0 } };
     yield { op: "put", key: REVISION_KEY, value: encodeRevision(revision) };
+    // This row must come last, because a `LargeValueStage` that has seen it expects each key only
+    // once, whereas the changes overwrite the keys of the snapshot.
     yield { op: "put", key: COMPACTION_KEY, value: encodeCompaction(swept) };
   }
 }

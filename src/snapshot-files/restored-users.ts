@@ -7,14 +7,14 @@ import { TABLE_AUTH } from "../state-machine/kv/rows/layout.ts";
 import { MemoryStateStage, MemoryStateStore } from "../state-machine/memory-state-store.ts";
 import type { StateStage } from "../state-machine/types.ts";
 import { someNames } from "../utils/some-names.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { SnapshotContent } from "./snapshot.ts";
 
 /**
  * Writes a snapshot's rows to `stage`, and also returns the users, roles and tenants that the
  * snapshot has. `view` has their rows, and the progress of the copies into its keyspaces.
  */
 export async function stageWithAuth(
-  snapshot: Snapshot,
+  snapshot: SnapshotContent,
   stage: StateStage,
 ): Promise<{
   readonly notes: readonly string[];
@@ -35,7 +35,7 @@ export async function stageWithAuth(
 }
 
 /** Wraps a snapshot so that restoring it also warns about the tenants that may be half restored. */
-export function namingClosedTenants(snapshot: Snapshot): Snapshot {
+export function namingClosedTenants<S extends SnapshotContent>(snapshot: S): S {
   if (snapshot.custom !== undefined) {
     return snapshot;
   }

@@ -17,6 +17,14 @@ export function rowsStage(
   };
 }
 
+/** Wraps a `StateStage` so that it does not get the rows for which `isLeftOut` returns true. */
+export function withoutRows(stage: StateStage, isLeftOut: (row: KeyValue) => boolean): StateStage {
+  return {
+    write: (writes) =>
+      stage.write(writes.filter((write) => write.op !== "put" || !isLeftOut(write))),
+  };
+}
+
 export async function writeInGroups(
   stage: StateStage,
   writes: Iterable<KeyValueWrite>,

@@ -1,7 +1,7 @@
 import { open } from "node:fs/promises";
 import { ConfigurationError } from "../process/process-outcome.ts";
 
-const PIECE_BYTES = 256 * 1024;
+const PIECE_BYTES = 1024 * 1024;
 
 /** An open file that can be read at any position, as bbolt and zip files require. */
 export interface OpenFile extends AsyncDisposable {
@@ -71,18 +71,36 @@ export async function readAt(
   return buffer.subarray(0, filled);
 }
 
-/** Reads a file, or the part of it from `start` to just before `end`. */
+/**
+ * Reads a file, or the part of it from `start` to just before `end`. Each piece is read while the
+ * caller works on the previous one.
+ */
 export async function* readPieces(
   file: SeekableFile,
   { start = 0, end = Infinity }: { readonly start?: number; readonly end?: number } = {},
 ): AsyncGenerator<Uint8Array, void, void> {
   await using opened = await file.open();
-  for (let position = start; position < end; ) {
-    const piece = await readAt(opened, { position, length: Math.min(PIECE_BYTES, end - position) });
-    if (piece.length === 0) {
-      return;
+  // A read ahead must not reject before it is awaited, so its error is kept as a result.
+  const readFrom = (position: number): Promise<[PromiseSettledResult<Buffer>]> =>
+    Promise.allSettled([
+      readAt(opened, { position, length: Math.min(PIECE_BYTES, end - position) }),
+    ]);
+  let position = start;
+  let reading = readFrom(position);
+  try {
+    for (;;) {
+      const [read] = await reading;
+      if (read.status === "rejected") {
+        throw read.reason;
+      }
+      if (read.value.length === 0) {
+        return;
+      }
+      position += read.value.length;
+      reading = readFrom(position);
+      yield read.value;
     }
-    position += piece.length;
-    yield piece;
+  } finally {
+    await reading;
   }
 }

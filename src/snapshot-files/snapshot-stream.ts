@@ -1,5 +1,6 @@
 import { SNAPSHOT_BLOCK_BYTES, SNAPSHOT_LENGTH_BYTES } from "../api/maintenance/snapshot-file.ts";
 import { ConfigurationError } from "../process/process-outcome.ts";
+import { asBuffer } from "../state-machine/bytes.ts";
 import { isBboltFile } from "./etcd/bbolt-file.ts";
 import { changedWhileRead } from "./seekable-file.ts";
 import { isOwnSnapshot, readHeader, type SnapshotHeader } from "./snapshot-header.ts";
@@ -103,55 +104,41 @@ async function* checked(
 }
 
 /**
- * Reads the state machine's chunks from a file that was checked before. The last step fails unless
- * the file still has the same content, since a nightly backup may have replaced it in between. The
- * caller closes the stream.
+ * Yields the state machine's chunks, and then reads the rest of the file, so that the last step
+ * fails unless the digest matches. Only a chunk that spans several pieces is copied. The caller
+ * closes the stream.
  */
 export async function* chunksOf(
   name: string,
   stream: SnapshotStream,
-  { sha256 }: CheckedBytes,
 ): AsyncGenerator<Uint8Array, void, void> {
-  let waiting: Uint8Array[] = [];
-  let waitingBytes = 0;
-  /**
-   * Each chunk of a snapshot file is preceded by its length. This is the offset of the next such
-   * length within the bytes that have been read but not yet yielded.
-   */
-  let start = SNAPSHOT_BLOCK_BYTES;
-  let end = start + SNAPSHOT_LENGTH_BYTES;
-  // Leaving a `for await` loop closes its iterator. This wrapper prevents that, because after the
-  // last chunk, the rest of the snapshot file must still be read to verify its digest.
-  const rest = { [Symbol.asyncIterator]: () => ({ next: () => stream.pieces.next() }) };
-  for await (const piece of rest) {
-    waiting.push(piece);
-    waitingBytes += piece.length;
-    if (waitingBytes < end) {
-      continue;
-    }
-    const bytes = Buffer.concat(waiting);
-    while (bytes.length >= end) {
-      const length = bytes.readUInt32LE(start);
-      if (length === 0) {
-        if ((await checkToEnd(stream)).sha256 !== sha256) {
-          throw changedWhileRead(name);
-        }
-        return;
-      }
-      if (length > CHUNK_BYTES_MAX) {
+  let rest: Buffer = Buffer.alloc(0);
+  const take = async (bytes: number): Promise<Buffer> => {
+    const parts: Buffer[] = [];
+    let missing = bytes;
+    while (rest.length < missing) {
+      parts.push(rest);
+      missing -= rest.length;
+      const next = await stream.pieces.next();
+      if (next.done === true) {
         throw changedWhileRead(name);
       }
-      end = start + SNAPSHOT_LENGTH_BYTES + length;
-      if (bytes.length >= end) {
-        yield bytes.subarray(start + SNAPSHOT_LENGTH_BYTES, end);
-        start = end;
-        end += SNAPSHOT_LENGTH_BYTES;
-      }
+      rest = asBuffer(next.value);
     }
-    waiting = [bytes.subarray(start)];
-    waitingBytes = bytes.length - start;
-    end -= start;
-    start = 0;
+    const last = rest.subarray(0, missing);
+    rest = rest.subarray(missing);
+    return missing === bytes ? last : Buffer.concat([...parts, last]);
+  };
+  await take(SNAPSHOT_BLOCK_BYTES);
+  for (;;) {
+    const length = (await take(SNAPSHOT_LENGTH_BYTES)).readUInt32LE();
+    if (length === 0) {
+      await checkToEnd(stream);
+      return;
+    }
+    if (length > CHUNK_BYTES_MAX) {
+      throw changedWhileRead(name);
+    }
+    yield await take(length);
   }
-  throw changedWhileRead(name);
 }

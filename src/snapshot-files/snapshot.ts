@@ -25,12 +25,12 @@ export interface SnapshotFacts extends CheckedBytes {
 /** The content of a custom state machine's snapshot. */
 export interface CustomState {
   readonly machine: SavedMachine;
-  /** Reads the file again, and passes its chunks to `use`, which must read them to the end. */
+  /** Reads the file, and passes its chunks to `use`, which must read them to the end. */
   withChunks(use: (chunks: AsyncIterable<Uint8Array>) => Promise<void>): Promise<void>;
 }
 
-/** A file from which a new cluster can be made. */
-export interface Snapshot extends SnapshotFacts {
+/** The state in a snapshot, without the facts that are known only once its file is verified. */
+export interface SnapshotContent extends Omit<SnapshotFacts, keyof CheckedBytes> {
   /** True for the export of a cluster with tenants, whose keys all have their prefixes. */
   readonly hasTenants?: boolean;
   /** The id of the saved cluster. It is absent for a file of etcd, and empty for a tenant's. */
@@ -55,6 +55,46 @@ export interface Snapshot extends SnapshotFacts {
    * @throws ConfigurationError or StateMachineError if the file cannot be read.
    */
   stageTo(stage: StateStage): Promise<readonly string[]>;
+}
+
+/** A verified file from which a new cluster can be made. */
+export interface Snapshot extends SnapshotContent, CheckedBytes {}
+
+/**
+ * A snapshot of which only the header has been read. Its facts and rows may be damaged, so nothing
+ * that is made from them may last unless `verify` succeeds.
+ */
+export interface UnverifiedSnapshot extends SnapshotContent {
+  /** Reads the whole file, unless `stageTo` or `withChunks` has already read it to its end. */
+  readonly verify: () => Promise<CheckedBytes>;
+}
+
+export type OpenedSnapshot = Snapshot | UnverifiedSnapshot;
+
+/** @throws ConfigurationError that says what is wrong with the file, or an error of its source. */
+export async function verified(snapshot: OpenedSnapshot): Promise<Snapshot> {
+  if (!("verify" in snapshot)) {
+    return snapshot;
+  }
+  const { verify, ...content } = snapshot;
+  return { ...content, ...(await verify()) };
+}
+
+/**
+ * Runs work that depends on a snapshot which may be unverified. Damage can cause any error, such as
+ * a parser's or a refusal because of the header. So if the work fails and the file is damaged, the
+ * damage is reported instead.
+ */
+export async function reportingDamage<T>(
+  snapshot: OpenedSnapshot,
+  work: () => Promise<T>,
+): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    await verified(snapshot);
+    throw error;
+  }
 }
 
 /**

@@ -38,7 +38,7 @@ export function tenantSnapshot({ name, revision, leases, pages }: TenantState): 
           ),
         );
       }
-      await writeInGroups(stage, history.finish({ revision }));
+      await writeInGroups(stage, history.keylessRows({ revision }));
       return [];
     },
   };

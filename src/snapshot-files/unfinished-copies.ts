@@ -5,7 +5,7 @@ import { storedProgress } from "../state-machine/kv/rows/keyspace-rows.ts";
 import { hasIncompleteCopy } from "../state-machine/kv/snapshots/incomplete-copy.ts";
 import type { StateStage } from "../state-machine/types.ts";
 import { stageWithAuth } from "./restored-users.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { SnapshotContent } from "./snapshot.ts";
 
 interface StagedCopies {
   readonly notes: readonly string[];
@@ -16,7 +16,7 @@ interface StagedCopies {
 
 /** Writes a snapshot's rows to `stage`, and finds out which keys may be only a part of a copy. */
 export async function stageWithCopies(
-  snapshot: Snapshot,
+  snapshot: SnapshotContent,
   stage: StateStage,
 ): Promise<StagedCopies> {
   const { notes, auth, view } = await stageWithAuth(snapshot, stage);

@@ -178,6 +178,8 @@ async function stageEtcd(
 ): Promise<void> {
   const { facts, file, stage } = request;
   const history = new ImportedHistory(facts);
+  // The compacted revision comes first, so that large values can go straight into value files.
+  await stage.write(history.keylessRows(facts));
   let group: KeyValueWrite[] = [];
   let groupBytes = 0;
   for await (const { key, value } of file.entriesReversed("key")) {
@@ -201,7 +203,7 @@ async function stageEtcd(
     }
   }
   await stage.write(group);
-  await stage.write([...history.finish(facts), ...authWrites(AuthState.EMPTY, facts.auth)]);
+  await stage.write([...authWrites(AuthState.EMPTY, facts.auth)]);
 }
 
 /** Decodes an entry of etcd's `key` bucket, whose value is the protobuf message mvccpb.KeyValue. */

@@ -78,7 +78,7 @@ it("a snapshot that release 0.1.0 has saved is restored", async () => {
   expect(JSON.parse(got.stdout)).toEqual([{ key: "greeting", value: "again", modRevision: 3 }]);
 });
 
-it("a file that is cut off, damaged or no snapshot is refused before anything is written", async () => {
+it("a file that is cut off, damaged or no snapshot is refused and leaves no volume", async () => {
   const raftctl = await RaftctlProcess.create(SPEC);
   const whole = join(raftctl.root, "whole");
   await done(raftctl, "local", "up", "-f", raftctl.manifest, "--detach");
@@ -87,12 +87,19 @@ it("a file that is cut off, damaged or no snapshot is refused before anything is
   const content = await readFile(whole);
   const flipped = Buffer.from(content);
   flipped[3000] = 255 - (flipped[3000] ?? 0);
+  // A damaged length must not pass for a changed file, nor a damaged header for a wrong option.
+  const endless = Buffer.from(content).fill(255, 512, 516);
+  const older = Buffer.from(
+    content.toString("latin1").replace('"revision":2', '"revision":1'),
+    "latin1",
+  );
   const startOfEtcd = Buffer.alloc(32);
   startOfEtcd.writeUInt32LE(BBOLT_MAGIC, 16);
   const cases: readonly (readonly [Buffer | null, string])[] = [
     [content.subarray(0, -1), "is cut off"],
     [content.subarray(0, -512), "is damaged or cut off"],
     [flipped, "is damaged or cut off"],
+    [endless, "is damaged or cut off"],
     [Buffer.alloc(1056), "is not a snapshot of a RaftCluster"],
     [Buffer.alloc(0), "is empty, so it is not a snapshot"],
     [startOfEtcd, "is cut off"],
@@ -110,6 +117,15 @@ it("a file that is cut off, damaged or no snapshot is refused before anything is
     expect(refused).toMatchObject({ code: 78, stderr: expect.stringContaining(sentence) });
     await expect(stat(volume)).rejects.toThrow("ENOENT");
   }
+  const file = join(raftctl.root, "older");
+  await writeFile(file, older);
+  for (const options of [["--to-revision=2"], []]) {
+    expect(await raftctl.run("snapshot", "restore", file, "back", ...options)).toMatchObject({
+      code: 78,
+      stderr: expect.stringContaining("is damaged or cut off"),
+    });
+  }
+  await done(raftctl, "snapshot", "restore", whole, "back");
   const status = await done(raftctl, "snapshot", "status", whole, "--json");
   expect(JSON.parse(status.stdout)).toMatchObject({ bytes: content.length, revision: 2 });
   await truncate(whole, 100);

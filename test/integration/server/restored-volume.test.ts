@@ -101,6 +101,7 @@ describe("a volume with a restored snapshot", () => {
 
   it("is empty again where the restore ends early", async () => {
     const snapshot = await openSnapshot(file);
+    await mkdir(dataFolder(folder));
     const interrupted = new AbortController();
     const stageTo: Snapshot["stageTo"] = (stage) =>
       snapshot.stageTo({

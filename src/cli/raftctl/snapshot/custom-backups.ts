@@ -4,7 +4,7 @@ import { headerOfSnapshot } from "../../../backup/adapters/snapshot-cluster.ts";
 import { type ArchiveFolder, listArchive } from "../../../backup/archive/archive-index.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
 import { machineText, type SavedMachine } from "../../../model/saved-machine.ts";
-import type { Snapshot, SnapshotFacts } from "../../../snapshot-files/snapshot.ts";
+import type { SnapshotContent, SnapshotFacts } from "../../../snapshot-files/snapshot.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { CommandContext } from "../shell/context.ts";
@@ -49,7 +49,7 @@ export async function machineOfFolder(folder: ArchiveFolder): Promise<SavedMachi
  */
 export async function checkedModule(
   { command }: Pick<CommandContext, "command">,
-  { stateMachine: saved }: Snapshot,
+  { stateMachine: saved }: SnapshotContent,
 ): Promise<string | null> {
   const given = command.values.get("state-machine");
   if (given === undefined) {

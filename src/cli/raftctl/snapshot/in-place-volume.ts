@@ -6,7 +6,7 @@ import { barClients } from "../../../process/identity/client-bar.ts";
 import { fitOf } from "../../../snapshot-files/file-fit.ts";
 import { lockingUsers, type SavedUsers } from "../../../snapshot-files/locked-users.ts";
 import { restoreVolume } from "../../../snapshot-files/restored-volume.ts";
-import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
+import { type OpenedSnapshot, type Snapshot, verified } from "../../../snapshot-files/snapshot.ts";
 import { isRecord, listAt, parseJson } from "../../../utils/json.ts";
 import { someNames } from "../../../utils/some-names.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
@@ -48,7 +48,7 @@ export function parseAccess(text: string): PresentAccess {
 export async function restoreInPlace(
   dataDir: string,
   order: {
-    readonly snapshot: Snapshot;
+    readonly snapshot: OpenedSnapshot;
     readonly access: PresentAccess;
     readonly signal: AbortSignal;
   },
@@ -105,7 +105,7 @@ export async function restoreInPlace(
   return {
     revision: snapshot.revision,
     backupRevision: snapshot.raisedFrom ?? snapshot.revision,
-    ...factsOf(snapshot),
+    ...factsOf(await verified(snapshot)),
     authMode: mode ?? savedMode,
     disabledUsers: shortened(isCompared ? managed.filter((name) => !declared.has(name)) : []),
     missingTenants: shortened((access.tenants ?? []).filter((prefix) => !saved.has(prefix))),
@@ -117,7 +117,7 @@ export async function restoreInPlace(
 /** A custom state machine has no users. The node checks later whether its module fits. */
 async function restoreCustom(
   dataDir: string,
-  order: { snapshot: Snapshot; machine: SavedMachine; signal: AbortSignal },
+  order: { snapshot: OpenedSnapshot; machine: SavedMachine; signal: AbortSignal },
 ): Promise<RestoreReport> {
   const { revision, raisedFrom } = order.snapshot;
   if (raisedFrom === undefined) {
@@ -132,7 +132,7 @@ async function restoreCustom(
   return {
     revision,
     backupRevision: raisedFrom,
-    ...factsOf(order.snapshot),
+    ...factsOf(await verified(order.snapshot)),
     stateMachine: machineText(order.machine),
     disabledUsers: [],
     missingTenants: [],

@@ -4,23 +4,23 @@ import { dirname, resolve } from "node:path";
 import type { SnapshotObject } from "../../../backup/adapters/snapshot-object.ts";
 import { isEncrypted } from "../../../backup/encryption/age-format.ts";
 import type { DigestRule } from "../../../snapshot-files/etcd/etcd-snapshot.ts";
-import { openSnapshot, type SnapshotInput } from "../../../snapshot-files/open-snapshot.ts";
-import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
+import { openUnverified, type SnapshotInput } from "../../../snapshot-files/open-snapshot.ts";
+import type { OpenedSnapshot } from "../../../snapshot-files/snapshot.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { encryptionOf } from "./encryption-options.ts";
 import { progressNotes } from "../shell/progress-notes.ts";
 import { openInputPipe } from "./snapshot-pipes.ts";
 
 /**
- * Reads and checks one snapshot: from `object` (in a bucket or a folder) if that is given, or else
- * from the file or pipe at `path`. It may be compressed or encrypted.
+ * Opens one snapshot: from `object` (in a bucket or a folder) if that is given, or else from the
+ * file or pipe at `path`. It may be compressed or encrypted.
  *
  * @throws CliError, BackupError, ConfigurationError, or an error of the file system.
  */
 export async function openInput(
   context: CommandContext,
   { path, object }: { readonly path: string; readonly object: SnapshotObject | null },
-): Promise<Snapshot> {
+): Promise<OpenedSnapshot> {
   const encryption = await encryptionOf(context);
   const scratchFolder = await scratchFolderOf(context);
   const pipe = object === null ? await openInputPipe(context, path) : null;
@@ -35,7 +35,7 @@ export async function openInput(
         ? { kind: "file", path }
         : { kind: "pipe", ...pipe };
   try {
-    return await openSnapshot(input, {
+    return await openUnverified(input, {
       digest: digestRuleOf(context),
       scratchFolder,
       decrypted: ({ name, read }, start) =>

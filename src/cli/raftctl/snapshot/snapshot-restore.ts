@@ -3,56 +3,49 @@ import { checkMembersCanRun } from "../shell/members-check.ts";
 import { COPIED_REVISION_MAX } from "../../../model/keyspaces.ts";
 import { LOST_REVISIONS } from "../../../model/raised-revision.ts";
 import { machineText } from "../../../model/saved-machine.ts";
-import type { ClusterKey } from "../../../operator/crd/names.ts";
 import {
   KEEP_REVISION_VARIABLE,
   RAISE_REVISION_VARIABLE,
 } from "../../../operator/crd/restore-variables.ts";
 import { restoredFromClause } from "../../../operator/crd/restored-from.ts";
-import { mergeFile } from "../../../operator/local-host/apply-file.ts";
-import {
-  clusterFolder,
-  hasVolumes,
-  localVolumes,
-  runLock,
-} from "../../../operator/local-host/local-host.ts";
-import { LocalStore } from "../../../operator/local-host/local-store.ts";
+import type { PresentAccess } from "../../../operator/facts/restore-host.ts";
 import { laterSnapshot, raisedSnapshot } from "../../../snapshot-files/later-snapshot.ts";
 import { lockingUsers, type SavedUsers } from "../../../snapshot-files/locked-users.ts";
 import { raisedBefore, restoreVolume } from "../../../snapshot-files/restored-volume.ts";
-import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
+import { type OpenedSnapshot, reportingDamage } from "../../../snapshot-files/snapshot.ts";
 import { someNames } from "../../../utils/some-names.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
-import { CliError } from "../shell/cli-error.ts";
 import { integerIn, integerOption, usage } from "../shell/command-line.ts";
 import { type CommandContext, hintLine } from "../shell/context.ts";
-import { namespaceOf, requireName, rootFolder } from "../clusters/local-clusters.ts";
-import { plainDocument } from "../local/local-prepare.ts";
 import { checkedModule, positionText } from "./custom-backups.ts";
 import { KEEPS_NO_INDEX, parseAccess, restoreInPlace } from "./in-place-volume.ts";
-import { readState } from "./snapshot-source.ts";
+import type * as LocalClusters from "./restored-cluster.ts";
+import { openUnverifiedState } from "./snapshot-source.ts";
 import { asCliError } from "./snapshot-status.ts";
 import { resultLine } from "../shell/result.ts";
 
 /** The default name of the restored cluster, the same as for `local up`. */
 const NAME_DEFAULT = "demo";
 
-interface ClusterPlace {
-  readonly key: ClusterKey;
-  readonly folder: string;
-}
-
 type RevisionChoice =
   | { readonly kind: "keep" }
   | { readonly kind: "bump"; readonly later: number }
   | { readonly kind: "raise"; readonly above: number };
 
+interface RestoreOrder {
+  readonly name: string | undefined;
+  readonly dataDir: string | undefined;
+  readonly choice: RevisionChoice;
+  /** It is null unless the volume is for a restore in place. */
+  readonly access: PresentAccess | null;
+}
+
 /**
  * Runs `raftctl snapshot restore`, which fills the first volume of a new cluster from a backup.
- * Nothing is written before the whole backup has been verified.
+ * No member can start from the volume before the whole backup has been verified.
  */
 export async function snapshotRestore(context: CommandContext): Promise<ExitCode> {
-  const { command, terminal } = context;
+  const { command } = context;
   const [path = ""] = command.arguments;
   const name = command.values.get("cluster");
   const dataDir = command.values.get("data-dir");
@@ -68,12 +61,23 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
     );
   }
   if (dataDir === undefined) {
+    const { placeOf, requireNone } = await localClusters();
     // Check that the new cluster's name is free before reading the backup, because a pipe can be
     // read only once and a download takes long.
     await requireNone(placeOf(context, name ?? NAME_DEFAULT));
   }
   await checkMembersCanRun();
-  const saved = await readState(context, path);
+  const saved = await openUnverifiedState(context, path);
+  const order = { name, dataDir, choice, access };
+  return await reportingDamage(saved, () => restoreSaved(context, saved, order));
+}
+
+async function restoreSaved(
+  context: CommandContext,
+  saved: OpenedSnapshot,
+  { name, dataDir, choice, access }: RestoreOrder,
+): Promise<ExitCode> {
+  const { terminal } = context;
   const module = await checkedModule(context, saved);
   const snapshot = await withRevision(saved, choice, dataDir);
   const { revision, stateMachine } = snapshot;
@@ -86,7 +90,13 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
         `the backup is of ${machineText(stateMachine)}: name its module with --state-machine=MODULE`,
       );
     }
-    await restoreCluster(context, { name: made, snapshot, module });
+    const { createRestored, placeOf } = await localClusters();
+    await createRestored(context, {
+      name: made,
+      module,
+      needsLogin: needsLogin(snapshot),
+      fill: (folder) => restore(context, folder, snapshot),
+    });
     if (needsLogin(snapshot)) {
       const why =
         stateMachine?.requiresLogin === true
@@ -109,6 +119,11 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
   const sentence = `${resolve(dataDir)} holds ${positionText(saved)}: a new cluster on this volume ${raised ?? "starts there"}${restoredFromClause(saved.clusterId)}`;
   terminal.out(resultLine(context, sentence, { dataDir: resolve(dataDir), ...facts }));
   return EXIT_CODE.ok;
+}
+
+/** The code for local clusters takes long to load, and a restore to a volume does not need it. */
+function localClusters(): Promise<typeof LocalClusters> {
+  return import("./restored-cluster.ts");
 }
 
 /** @throws CliError */
@@ -138,10 +153,10 @@ function revisionChoice({ command, environment }: CommandContext): RevisionChoic
 
 /** @throws CliError */
 async function withRevision(
-  saved: Snapshot,
+  saved: OpenedSnapshot,
   choice: RevisionChoice,
   dataDir: string | undefined,
-): Promise<Snapshot> {
+): Promise<OpenedSnapshot> {
   if (choice.kind === "raise") {
     const before = dataDir === undefined ? 0 : await raisedBefore(dataDir, saved);
     return raisedSnapshot(saved, { highestKnown: choice.above, nowMs: Date.now() }, before);
@@ -153,72 +168,15 @@ async function withRevision(
 }
 
 /** The key-value store has its mode in its data, but a custom state machine has it in the spec. */
-function needsLogin({ stateMachine }: Snapshot): boolean {
+function needsLogin({ stateMachine }: OpenedSnapshot): boolean {
   return stateMachine !== undefined && stateMachine.requiresLogin !== false;
-}
-
-async function restoreCluster(
-  context: CommandContext,
-  order: { readonly name: string; readonly snapshot: Snapshot; readonly module: string | null },
-): Promise<void> {
-  const { name, snapshot, module } = order;
-  const { signal } = context;
-  const { folder, key } = placeOf(context, name);
-  // Hold the local cluster's lock during the restore, so that another raftctl process cannot create
-  // an empty cluster of the same name meanwhile.
-  const lock = runLock(folder);
-  await lock.acquire({ waitMs: 0, signal });
-  try {
-    await requireNone({ folder, key });
-    const volumes = localVolumes(folder);
-    await restore(context, volumes.dataFolder(0), snapshot);
-    const store = new LocalStore({ folder });
-    // A deleted cluster of this name may have left the choice of another state machine behind.
-    await store.change(
-      ({ stateMachine: _earlier, ...state }) =>
-        module === null ? state : { ...state, stateMachine: module },
-      signal,
-    );
-    // Record the data folder as the volume of the new local cluster's first member. This comes
-    // after the restore, so that a failed restore does not leave a registered volume with partial
-    // data.
-    await volumes.ensure(0);
-    const manifest = mergeFile(null, plainDocument(key));
-    // The mode is no part of the last applied file, so a manifest without it does not remove it.
-    const auth = needsLogin(snapshot) && { auth: { mode: "Require" } as const };
-    await store.apply(
-      () => ({ ...manifest, spec: { ...manifest.spec, ...auth } }),
-      Date.now(),
-      signal,
-    );
-  } finally {
-    await lock.release();
-  }
-}
-
-/** @throws CliError */
-function placeOf({ command, environment }: CommandContext, name: string): ClusterPlace {
-  requireName("NAME", name);
-  const key = { namespace: namespaceOf(command), name };
-  return { key, folder: clusterFolder(rootFolder(command, environment), key) };
-}
-
-/** Checks that neither a cluster of this name nor its data exists. @throws CliError */
-async function requireNone({ folder, key }: ClusterPlace): Promise<void> {
-  const { resource } = await new LocalStore({ folder }).read();
-  if (resource !== null || (await hasVolumes(folder, key))) {
-    throw new CliError(
-      `${folder} already holds cluster ${key.name} or its data: give the restored one another name`,
-      EXIT_CODE.configuration,
-    );
-  }
 }
 
 /** @throws CliError */
 async function restore(
   { command, terminal, signal }: CommandContext,
   dataDir: string,
-  saved: Snapshot,
+  saved: OpenedSnapshot,
 ): Promise<void> {
   const found = ({ managed }: SavedUsers): void => {
     if (managed.length > 0) {

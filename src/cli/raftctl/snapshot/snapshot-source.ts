@@ -10,7 +10,12 @@ import { WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
 import { parseTime, TIME_FORMS } from "../../../operator/crd/rfc3339.ts";
 import { earlierSnapshot } from "../../../snapshot-files/earlier-snapshot.ts";
 import { namingClosedTenants } from "../../../snapshot-files/restored-users.ts";
-import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
+import {
+  type OpenedSnapshot,
+  reportingDamage,
+  type Snapshot,
+  verified,
+} from "../../../snapshot-files/snapshot.ts";
 import { type ArchivedState, openArchivedState } from "./archived-state.ts";
 import { machineOfFolder, noEarlierState, positionText } from "./custom-backups.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -20,22 +25,36 @@ import { progressNotes } from "../shell/progress-notes.ts";
 import { Refusal } from "../shell/refusal.ts";
 import { findSavedFolder } from "./saved-folder.ts";
 import { findDestination, isFolderInBucket } from "./snapshot-destination.ts";
-import { asCliError, readSnapshot } from "./snapshot-status.ts";
+import { asCliError, openSaved } from "./snapshot-status.ts";
 import { checkingCopies } from "./unfinished-copy.ts";
 
 /**
- * Opens the state to restore from a snapshot file or a backup folder: the newest state, or the one
- * that `--to-revision` or `--to-time` selects.
+ * Opens and verifies the state to restore from a snapshot file or a backup folder: the newest
+ * state, or the one that `--to-revision` or `--to-time` selects.
  *
  * @throws CliError
  */
 export async function readState(context: CommandContext, path: string): Promise<Snapshot> {
+  return await verified(await openUnverifiedState(context, path));
+}
+
+/**
+ * Like `readState`, but may leave the verification of a single file to the pass that fills a new
+ * volume. Use the result within `reportingDamage`. The files of a folder are always verified first,
+ * because a damaged one is replaced by an older one.
+ *
+ * @throws CliError
+ */
+export async function openUnverifiedState(
+  context: CommandContext,
+  path: string,
+): Promise<OpenedSnapshot> {
   // A tenant that was being copied stays closed in a restored cluster, but the cluster is opened.
   const isWhole = (keyspace: string): boolean => keyspace === WHOLE_KEYSPACE;
   return checkingCopies(context, await openState(context, path), isWhole);
 }
 
-async function openState(context: CommandContext, path: string): Promise<Snapshot> {
+async function openState(context: CommandContext, path: string): Promise<OpenedSnapshot> {
   const target = targetOf(context.command);
   try {
     const object = await findDestination(context, path);
@@ -47,14 +66,24 @@ async function openState(context: CommandContext, path: string): Promise<Snapsho
       const folder = await findSavedFolder(context, path);
       return namingClosedTenants(await fromFolder(context, { folder, path }, target));
     }
-    if (whole.stateMachine !== undefined && target.kind === "revision") {
-      throw noEarlierState("--to-revision", whole.stateMachine);
-    }
-    const state = target.kind === "revision" ? await earlierSnapshot(whole, target) : whole;
+    const state = target.kind === "revision" ? await rewound(whole, target) : whole;
     return namingClosedTenants({ ...state, ...(await timeOf(path)) });
   } catch (error) {
     throw asCliError(error, path);
   }
+}
+
+/** The pass that finds out which revisions the snapshot has also verifies it. */
+async function rewound(
+  whole: OpenedSnapshot,
+  target: { readonly revision: number },
+): Promise<OpenedSnapshot> {
+  return await reportingDamage(whole, async () => {
+    if (whole.stateMachine !== undefined) {
+      throw noEarlierState("--to-revision", whole.stateMachine);
+    }
+    return await earlierSnapshot(whole, target);
+  });
 }
 
 /** A snapshot holds no time. Its name in a backup folder does, and a file has one of its own. */
@@ -77,7 +106,7 @@ async function readSingle(
   context: CommandContext,
   place: { readonly path: string; readonly object: SnapshotObject | null },
   target: RestoreTarget,
-): Promise<Snapshot | null> {
+): Promise<OpenedSnapshot | null> {
   const { path, object } = place;
   if (target.kind === "time" || context.command.values.has("timeline")) {
     if (object !== null && (await isFolderInBucket(object))) {
@@ -87,7 +116,7 @@ async function readSingle(
     throw usage(`${option} is for a folder of backups, and ${path} is not one`);
   }
   try {
-    return await readSnapshot(context, place);
+    return await openSaved(context, place);
   } catch (error) {
     const cause = error instanceof CliError ? error.cause : null;
     const isMissing = cause instanceof BackupError && cause.code === "MISSING";

@@ -2,7 +2,11 @@ import { isFolderKey, type SnapshotObject } from "../../../backup/adapters/snaps
 import { BackupError } from "../../../backup/backup-error.ts";
 import { machineText } from "../../../model/saved-machine.ts";
 import { failureReason } from "../../../process/process-outcome.ts";
-import type { SavedFacts, Snapshot } from "../../../snapshot-files/snapshot.ts";
+import {
+  type OpenedSnapshot,
+  type SavedFacts,
+  verified,
+} from "../../../snapshot-files/snapshot.ts";
 import { describeExhaustion } from "../../../utils/exhaustion.ts";
 import { errorCode, isDiskFull } from "../../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
@@ -22,7 +26,7 @@ export async function snapshotStatus(context: CommandContext): Promise<ExitCode>
       EXIT_CODE.configuration,
     );
   }
-  const saved = await readSnapshot(context, { path, object });
+  const saved = await verified(await openSaved(context, { path, object }));
   try {
     if (saved.isUnchecked === true) {
       // The snapshot file has no digest that could be verified. Read every record and discard it,
@@ -44,19 +48,23 @@ const FILE_PROBLEMS: ReadonlyMap<unknown, (path: string) => string> = new Map([
   ],
 ]);
 
-/** @throws CliError if the file, pipe or object cannot be read, or is not a complete snapshot. */
-export async function readSnapshot(
+/**
+ * Opens a snapshot, which may not be verified yet. Its verification fails in the same way as this.
+ *
+ * @throws CliError if the file, pipe or object cannot be read, or is not a complete snapshot.
+ */
+export async function openSaved(
   context: CommandContext,
   { path, object }: { readonly path: string; readonly object: SnapshotObject | null },
-): Promise<Snapshot> {
-  try {
-    return await openInput(context, { path, object });
-  } catch (error) {
+): Promise<OpenedSnapshot> {
+  const fail = (error: unknown): never => {
     const sentence = FILE_PROBLEMS.get(errorCode(error))?.(path);
     throw sentence === undefined
       ? asCliError(error, path)
       : new CliError(sentence, EXIT_CODE.configuration, { cause: error });
-  }
+  };
+  const saved = await openInput(context, { path, object }).catch(fail);
+  return "verify" in saved ? { ...saved, verify: () => saved.verify().catch(fail) } : saved;
 }
 
 interface DescribedSnapshot extends PruneReport {

@@ -1,5 +1,5 @@
 import { WHOLE_KEYSPACE } from "../../../model/keyspaces.ts";
-import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
+import type { SnapshotContent } from "../../../snapshot-files/snapshot.ts";
 import { stageWithCopies } from "../../../snapshot-files/unfinished-copies.ts";
 import { someNames } from "../../../utils/some-names.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
@@ -29,11 +29,11 @@ export function checkCopies(context: CommandContext, unfinished: readonly string
 }
 
 /** Wraps a snapshot so that reading it fails if a keyspace that `matters` is an unfinished copy. */
-export function checkingCopies(
+export function checkingCopies<S extends SnapshotContent>(
   context: CommandContext,
-  snapshot: Snapshot,
+  snapshot: S,
   matters: (keyspace: string) => boolean,
-): Snapshot {
+): S {
   return {
     ...snapshot,
     stageTo: async (stage) => {

@@ -28,7 +28,10 @@ export function progressKey(keyspace: string): Uint8Array {
 }
 
 export function isProgressKey(key: Uint8Array): boolean {
-  return compareBytes(key.subarray(0, PROGRESS_PREFIX.length), PROGRESS_PREFIX) === 0;
+  return (
+    key[0] === PROGRESS_PREFIX[0] &&
+    compareBytes(key.subarray(0, PROGRESS_PREFIX.length), PROGRESS_PREFIX) === 0
+  );
 }
 
 /** @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW. */

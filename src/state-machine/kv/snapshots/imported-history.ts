@@ -90,10 +90,10 @@ export class ImportedHistory {
   }
 
   /**
-   * Completes the import of another store's history. Returns the rows that belong to no key: those
-   * of the current revision, the compacted revision and the leases.
+   * Returns the rows that belong to no key: those of the current revision, the compacted revision
+   * and the leases. They do not depend on the events.
    */
-  finish({ revision }: { readonly revision: number }): readonly KeyValueWrite[] {
+  keylessRows({ revision }: { readonly revision: number }): readonly KeyValueWrite[] {
     const compacted = this.#compactedRevision;
     const swept = { revision: compacted, next: { revision: compacted + 1, sub: 0 } };
     const rows: KeyValueWrite[] = [

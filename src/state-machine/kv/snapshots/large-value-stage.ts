@@ -19,7 +19,7 @@ import {
   TABLE_LATEST,
   TABLE_META,
 } from "../rows/layout.ts";
-import { decodeRecord, encodeRecord, referenceTo } from "../rows/stored-record.ts";
+import { decodeRecord, encodeRecord, referenceIfCut } from "../rows/stored-record.ts";
 import { decodeRevision, encodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
 
 /**
@@ -32,6 +32,7 @@ import { decodeRevision, encodeRevision, FIRST_REVISION } from "../rows/stored-s
  * because that snapshot has moved all large records of the revision.
  */
 const FIRST_INVENTED_SUB: number = 2 ** 31;
+const NO_VALUE = new Uint8Array(0);
 
 type Put = Extract<KeyValueWrite, { readonly op: "put" }>;
 
@@ -126,12 +127,11 @@ export class LargeValueStage implements StateStage {
     }
     const sub = this.#nextSub;
     this.#nextSub += 1;
-    const moved = encodeRecord(record, sub);
-    const start = moved.subarray(0, moved.length - tail.length);
+    const start = encodeRecord({ ...record, value: NO_VALUE }, sub);
     const key = keyOfLatest(row.key);
     const head = changeRowValue({ key, record: start, replaced: null, hasHistory: false });
     return [
-      { op: "put", key: row.key, value: referenceTo(moved) },
+      { op: "put", key: row.key, value: referenceIfCut(start, tail.length) },
       splitPut(changeKey({ revision, sub }), { head, tail }),
     ];
   }

@@ -8,7 +8,13 @@ import {
   encodeCompaction,
   NO_COMPACTION,
 } from "../rows/compaction.ts";
-import { COMPACTION_KEY, LEASE_NUMBER_KEY, REVISION_KEY } from "../rows/layout.ts";
+import {
+  COMPACTION_KEY,
+  LEASE_NUMBER_KEY,
+  REVISION_KEY,
+  TABLE_LEASES,
+  TABLE_META,
+} from "../rows/layout.ts";
 import { decodeLeaseNumber, encodeLease, encodeLeaseNumber, leaseKey } from "../rows/lease-rows.ts";
 import { decodeRevision, encodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
 
@@ -65,7 +71,8 @@ export class LaterRevisionStage implements StateStage {
 
   /** Returns true for a row of the backup that `finish` replaces, and remembers its value. */
   #holdBack(write: KeyValueWrite): boolean {
-    if (write.op === "delete") {
+    const table = write.key[0];
+    if (write.op === "delete" || (table !== TABLE_META && table !== TABLE_LEASES)) {
       return false;
     }
     if (compareBytes(write.key, REVISION_KEY) === 0) {
@@ -74,7 +81,8 @@ export class LaterRevisionStage implements StateStage {
     }
     if (compareBytes(write.key, COMPACTION_KEY) === 0) {
       this.#compaction = decodeCompaction(write.value);
-      return true;
+      // `finish` overwrites this row, but a `LargeValueStage` needs it before the records.
+      return false;
     }
     if (compareBytes(write.key, LEASE_NUMBER_KEY) === 0) {
       this.#leaseNumber = decodeLeaseNumber(write.value);
