@@ -227,7 +227,7 @@ describe("--raise-revision-above", () => {
     const same = ["snapshot", "restore", folder, `--data-dir=${join(root, "same")}`];
     const first = revisionIn(await runRaftctl(...same));
 
-    expect(revisionIn(await restore())).toBeGreaterThan(first);
+    expect(revisionIn(await restore("--raise-revision-above=0"))).toBeGreaterThan(first);
     expect(revisionIn(await runRaftctl(...same, "--raise-revision-above=0"))).toBe(first);
     expect(await runRaftctl(...same, `--raise-revision-above=${first}`)).toEqual(
       failed(78, "is not empty"),
