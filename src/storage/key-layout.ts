@@ -180,3 +180,12 @@ export function keyAfter(key: Uint8Array): Uint8Array {
   after[key.length] = 0;
   return after;
 }
+
+/** Returns true if `next` is the first possible key above `key`. */
+export function isKeyAfter(next: Uint8Array, key: Uint8Array): boolean {
+  return (
+    next.length === key.length + 1 &&
+    next[key.length] === 0 &&
+    Buffer.compare(next.subarray(0, key.length), key) === 0
+  );
+}

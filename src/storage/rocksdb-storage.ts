@@ -738,6 +738,7 @@ export class RocksDbStorage implements Storage {
 
   async #deleteRanges(ranges: readonly KeyRange[]): Promise<void> {
     for (const range of ranges) {
+      this.#retainedLogs.touched(range.column);
       await this.#latch.run(() => this.#writer.deleteRange(range));
     }
   }

@@ -1,5 +1,6 @@
 import { crc32c } from "../utils/crc32c.ts";
 import { checksumToSend, noteReceivedChecksum } from "../utils/sealed-chunks.ts";
+import { SNAPSHOT_TRAFFIC } from "../utils/snapshot-traffic.ts";
 import type { PeerRequests } from "./peer-requests.ts";
 import {
   decodeSnapshotPart,
@@ -18,6 +19,7 @@ class SnapshotTally {
   add(data: Uint8Array): void {
     this.chunks += 1;
     this.bytes += data.length;
+    SNAPSHOT_TRAFFIC.publish(data.length);
   }
 }
 

@@ -9,18 +9,36 @@ const HEAVY_ENTRIES_PER_SECOND = 1000;
 const COSTLY_PERIODS_MIN = 2;
 /** Room makes collections cheap, so only taking it away shows whether it is still needed. */
 const ROOMY_PERIODS = 60;
+/**
+ * With this many bytes of snapshots in one period, the heap gets room without waiting for costly
+ * periods. A small heap doubles the CPU time of reading a snapshot, and a gigabyte may have been
+ * sent before those periods have passed.
+ */
+const HEAVY_SNAPSHOT_BYTES: number = 16 * 1024 * 1024;
 
 /** Decides from the load and the cost of collections whether the heap gets room for garbage. */
 export class CollectorLoad {
   #costlyPeriods = 0;
   #roomyPeriodsLeft = 0;
+  #snapshotBytes = 0;
 
   get needsRoom(): boolean {
     return this.#roomyPeriodsLeft > 0;
   }
 
+  /** Counts sent or received bytes of a snapshot. Returns true if `needsRoom` has become true. */
+  addSnapshotBytes(bytes: number): boolean {
+    this.#snapshotBytes += bytes;
+    if (this.needsRoom || this.#snapshotBytes < HEAVY_SNAPSHOT_BYTES) {
+      return false;
+    }
+    this.#roomyPeriodsLeft = ROOMY_PERIODS;
+    return true;
+  }
+
   /** Ends a period, of which collections have taken `share`, and with that rate of log entries. */
   endPeriod(share: number, entriesPerSecond = 0): void {
+    this.#snapshotBytes = 0;
     const isCostly = share > COSTLY_SHARE || entriesPerSecond > HEAVY_ENTRIES_PER_SECOND;
     this.#costlyPeriods = isCostly ? this.#costlyPeriods + 1 : 0;
     this.#roomyPeriodsLeft =

@@ -5,6 +5,7 @@ import { collectGarbage } from "./collect-garbage.ts";
 import { CollectorLoad } from "./collector-load.ts";
 import { isSmallNode } from "./memory-plan.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { SNAPSHOT_TRAFFIC } from "../../utils/snapshot-traffic.ts";
 
 /**
  * The percentage by which V8's old space may grow before the next full garbage collection. With few
@@ -101,6 +102,13 @@ export function limitGarbage(
     period = { startMs: clock.now(), collectingMs: 0, startIndex: index };
     adjust();
   });
+  if (!isSmallNode({ limitBytes })) {
+    SNAPSHOT_TRAFFIC.subscribe((bytes) => {
+      if (load.addSnapshotBytes(Number(bytes))) {
+        adjust();
+      }
+    });
+  }
   return {
     shrink: () => {
       smallUntilMs = clock.now() + SHRUNK_MS;

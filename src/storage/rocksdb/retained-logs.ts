@@ -60,8 +60,19 @@ export class RetainedLogs {
     state: { own: 0, all: 0 },
   };
   readonly #positions: Record<ColumnName, number> = { default: 0, log: 0, state: 0 };
+  /**
+   * True while nothing has been written to the Raft log's column family since RocksDB flushed it on
+   * opening. An empty memtable keeps no write-ahead log, so a new member receives its snapshot
+   * without that column's padding. A forced flush gives no such certainty, because its second
+   * memtable may be left waiting for another one.
+   */
+  #isLogUntouched: boolean;
 
-  constructor(options: { readonly columns: Readonly<Record<ColumnName, ColumnMemory>> }) {
+  constructor(options: {
+    readonly columns: Readonly<Record<ColumnName, ColumnMemory>>;
+    readonly isLogUntouched: boolean;
+  }) {
+    this.#isLogUntouched = options.isLogUntouched;
     this.#columns = options.columns;
   }
 
@@ -76,6 +87,10 @@ export class RetainedLogs {
       this.#written[column].own += size;
       this.#positions[column] += size + ENTRY_OVERHEAD_BYTES_MIN;
       bytes += size;
+    }
+    if (this.#isLogUntouched) {
+      this.#isLogUntouched = this.#written.log.own === 0;
+      this.#written.log.all = 0;
     }
     const due: ColumnName[] = [];
     for (const column of COLUMN_NAMES) {
@@ -93,6 +108,11 @@ export class RetainedLogs {
     return due;
   }
 
+  /** Notes a write to the column family that `wrote` does not count, such as a range deletion. */
+  touched(column: ColumnName): void {
+    this.#isLogUntouched &&= column !== "log";
+  }
+
   /**
    * Returns write batches of padding that make RocksDB flush the column family's memtables in the
    * background. Write them one after another, unsynced. The padding takes space in the write-ahead
@@ -100,6 +120,7 @@ export class RetainedLogs {
    * families still need that part of the log.
    */
   flushBatches(column: ColumnName): readonly (readonly WriteOperation[])[] {
+    this.touched(column);
     const batch = paddingBatch(column, this.sealBytes(column));
     this.#positions[column] += this.flushBytes(column);
     for (const written of Object.values(this.#written)) {

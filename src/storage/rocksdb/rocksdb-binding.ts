@@ -4,7 +4,7 @@ import { lacksDescriptors } from "../../utils/exhaustion.ts";
 import { errorCode, errorText } from "../../utils/thrown.ts";
 import { noSpaceError } from "../space/full-volume.ts";
 import { LatestTombstoneRuns } from "./tombstone-runs.ts";
-import { type ColumnName, keyAfter, SYNC_MARK_KEY } from "../key-layout.ts";
+import { type ColumnName, isKeyAfter, keyAfter, SYNC_MARK_KEY } from "../key-layout.ts";
 import {
   type ImportBinding,
   importBinding,
@@ -530,7 +530,7 @@ export class RocksDb {
         highWaterMarkBytes: CURSOR_BYTES_MAX,
       }),
     );
-    return new RocksDbCursor(iterator, this.#cursorHost);
+    return new RocksDbCursor(iterator, { reverse }, this.#cursorHost);
   }
 
   /** Syncs the write-ahead log and closes. Idempotent. */
@@ -587,6 +587,7 @@ interface CursorHost {
 
 export class RocksDbCursor {
   readonly #iterator: Native;
+  readonly #isReverse: boolean;
   readonly #host: CursorHost;
   #isOpen = true;
   /**
@@ -595,9 +596,12 @@ export class RocksDbCursor {
    * error.
    */
   #isFinished = false;
+  /** The key of the last row that a forward cursor has returned since its last seek, or null. */
+  #lastKey: Uint8Array | null = null;
 
-  constructor(iterator: Native, host: CursorHost) {
+  constructor(iterator: Native, { reverse }: { readonly reverse: boolean }, host: CursorHost) {
     this.#iterator = iterator;
+    this.#isReverse = reverse;
     this.#host = host;
   }
 
@@ -611,6 +615,11 @@ export class RocksDbCursor {
    * target outside the range finds nothing.
    */
   seek(target: Uint8Array): void {
+    // A long scan seeks to where its previous page has ended, and the iterator is there already.
+    if (!this.#isFinished && this.#lastKey !== null && isKeyAfter(target, this.#lastKey)) {
+      return;
+    }
+    this.#lastKey = null;
     this.#isFinished = true;
     this.#read(() => this.#host.binding.iterator_seek(this.#iterator, target));
     this.#isFinished = false;
@@ -626,6 +635,7 @@ export class RocksDbCursor {
       this.#host.binding.iterator_nextv_sync(this.#iterator, count),
     );
     this.#isFinished = finished;
+    this.#lastKey = this.#isReverse ? null : (rows.at(-2) ?? null);
     return toRows(rows);
   }
 

@@ -67,9 +67,8 @@ export async function openStore(
   try {
     const values = new LargeValues({ ...options, volumeBytes }, { db });
     const { files } = values;
-    const state = await cutTornEntries({ db, files }, readStoreState(db) ?? createStore(db), {
-      logger,
-    });
+    const stored = readStoreState(db) ?? createStore(db);
+    const state = await cutTornEntries({ db, files }, stored, { logger });
     for (const file of deletedFiles) {
       db.deleteRange(rangeOfFile(file, state.log.generation));
     }
@@ -80,7 +79,7 @@ export async function openStore(
     const sizes = new LogSizes();
     const termRuns = readLog({ db, files }, state, { window, sizes, values });
     const incompleteFiles = findIncompleteFiles({ db, files }, state.log.generation);
-    const retainedLogs = new RetainedLogs({ columns });
+    const retainedLogs = new RetainedLogs({ columns, isLogUntouched: state === stored });
     for (const column of deleteLeftovers(db, state)) {
       for (const batch of retainedLogs.flushBatches(column)) {
         db.write(batch, { sync: false });

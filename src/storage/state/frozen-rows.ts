@@ -5,6 +5,7 @@ import { type TombstoneRun, TombstoneRuns } from "../rocksdb/tombstone-runs.ts";
 import {
   fromRowKey,
   generationKey,
+  isKeyAfter,
   keyAfter,
   rowKey,
   rowsEnd,
@@ -284,7 +285,7 @@ export class FrozenRows {
         }
         sink.take(row);
       }
-      if (sink.wanted === 0 || isFinished || last === undefined || isLastBefore(last, part.end)) {
+      if (sink.wanted === 0 || isFinished || last === undefined || isKeyAfter(part.end, last)) {
         return;
       }
       previous = last;
@@ -445,11 +446,6 @@ function isSlowAgain(cursor: RocksDbCursor, start: Uint8Array): boolean {
 
 function stateRange(start: Uint8Array, end: Uint8Array): KeyRange {
   return { column: "state", start, end };
-}
-
-/** Returns true if `end` is the very next possible key after `key`. */
-function isLastBefore(key: Uint8Array, end: Uint8Array): boolean {
-  return end.length === key.length + 1 && Buffer.compare(keyAfter(key), end) === 0;
 }
 
 function toText(key: Uint8Array): string {

@@ -7,11 +7,14 @@ import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { builtLibrary } from "../../support/programs.ts";
-import { codeOf, readAll, readState } from "../../compliance/storage.ts";
+import { append, apply, codeOf, entriesOf, readAll, readState } from "../../compliance/storage.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
 const CHILD = fileURLToPath(new URL("./writer-child.mjs", import.meta.url));
+const SNAPSHOT_CHILD = fileURLToPath(new URL("./snapshot-child.mjs", import.meta.url));
+/** With this many rows, RocksDB deletes some of its write-ahead log while the snapshot arrives. */
+const SNAPSHOT_ROWS = 120;
 
 describe("RocksDbStorage and other processes", () => {
   let path: string;
@@ -79,6 +82,38 @@ describe("RocksDbStorage and other processes", () => {
       expect(rounds).toBe(4);
     },
   );
+
+  it("has its old log and state, or else the whole snapshot, if it is killed on receiving one", async () => {
+    const killWhen = async (until: "staged" | "installed"): Promise<RocksDbStorage> => {
+      const args = [SNAPSHOT_CHILD, builtLibrary(), path, until, `${SNAPSHOT_ROWS}`];
+      const child = spawn(process.execPath, args, { stdio: "inherit" });
+      expect(await once(child, "exit")).toEqual([null, "SIGKILL"]);
+      return await open();
+    };
+    const first = await open();
+    await append(first, entriesOf(1, 3, 1), { term: 1, vote: 1, commit: 2 });
+    await apply(first, 2, [["old", "row"]]);
+    await first.close();
+
+    const old = await killWhen("staged");
+
+    expect(readState(old)).toEqual(["old=row"]);
+    expect(readAll(old, 1, 4)).toHaveLength(3);
+    await old.close();
+
+    const replaced = await killWhen("installed");
+
+    const view = replaced.stateView();
+    const rows = view.scan({ start: new Uint8Array(0), end: null, limit: 1000 });
+    const intact = rows.filter(({ value }, row) => Buffer.alloc(MIB / 4, row).equals(value));
+    expect([view.appliedIndex, rows.length, intact.length]).toEqual([
+      100,
+      SNAPSHOT_ROWS,
+      SNAPSHOT_ROWS,
+    ]);
+    view.close();
+    await replaced.close();
+  });
 
   it("refuses a folder that another process has open, then takes it when that one is gone", async () => {
     const child = spawnWriter("thread");

@@ -75,6 +75,30 @@ it("the write-ahead log keeps little of what the files hold, whatever column is 
   expect(logBytesMax).toBeLessThan(130 * MIB);
 });
 
+it("a snapshot pads the Raft log's column only once that keeps the write-ahead log", async () => {
+  const { path, storage } = await openStore({ diskBytesMax: 256 * MIB });
+  const padding = vi.spyOn(RetainedLogs.prototype, "flushBatches");
+  onTestFinished(() => padding.mockRestore());
+  const stage = await storage.stage();
+  let rows = 0;
+  const receive = async (): Promise<void> => {
+    for (const end = rows + 200; rows < end; rows += 1) {
+      const key = new TextEncoder().encode(`key ${rows}`);
+      await stage.write([{ op: "put", key, value: randomBytes(VALUE_BYTES) }]);
+    }
+    await eventually(() => expect(bytesOf(path, /\.log$/)).toBeLessThan(40 * MIB));
+  };
+
+  await receive();
+
+  expect(padding).not.toHaveBeenCalledWith("log");
+
+  await append(storage, [randomEntry(1)], { term: 1, vote: 1, commit: 0 });
+  await receive();
+
+  expect(padding).toHaveBeenCalledWith("log");
+});
+
 it("a volume is limited to its claim from the moment that it is told, over restarts, and grows with it", async () => {
   const { path, storage } = await openStore({ diskBytesMax: Infinity });
   const free = storage.space().freeBytes;

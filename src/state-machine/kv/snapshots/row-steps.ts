@@ -56,12 +56,12 @@ export function* storedRowSteps(
     if (previous !== null) {
       yield previous;
     }
-    if (reading !== null) {
-      yield reading;
-    }
     if (step.done === true) {
       return;
     }
-    previous = step.value;
+    // A page without pending reads is passed on at once. Rows that are kept for longer survive
+    // garbage collections, which then have to copy them.
+    previous = reading === null ? null : step.value;
+    yield reading ?? step.value;
   }
 }

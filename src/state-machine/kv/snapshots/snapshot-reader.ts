@@ -144,7 +144,7 @@ class SnapshotReader {
     if (this.#lastKey !== null && compareBytes(this.#lastKey, key) >= 0) {
       throw this.#fail("the rows are not in order");
     }
-    if (compareBytes(key, REVISION_KEY) === 0) {
+    if (table === TABLE_META && compareBytes(key, REVISION_KEY) === 0) {
       this.#storedRevision = decodeRevision(value);
     }
     this.#lastKey = key;

@@ -30,3 +30,15 @@ it.each([
 
   expect(load.needsRoom).toBe(needsRoom);
 });
+
+it("gives room in the middle of a period for a large snapshot, but not for small ones", () => {
+  const load = new CollectorLoad();
+  const bytes = 10 * 1024 * 1024;
+  load.addSnapshotBytes(bytes);
+  load.endPeriod(0.01);
+
+  const starts = [1, 2, 3].map(() => load.addSnapshotBytes(bytes));
+
+  expect(starts).toEqual([false, true, false]);
+  expect(load.needsRoom).toBe(true);
+});

@@ -78,3 +78,27 @@ it("finishes the writer thread's last write, and keeps the process alive until i
   expect(unref).not.toHaveBeenCalled();
   await writing;
 });
+
+it.each([
+  [false, ["a", "a\0", "b", "c", "b", "a\0"], 2],
+  [true, ["c", "c"], 1],
+])("seeks only if a cursor is not at its target (reverse: %s)", async (reverse, keys, seeks) => {
+  const db = await open();
+  const rows = ["a", "a\0", "b", "c"].map((key) => ({ ...ROW, key: Buffer.from(key) }));
+  db.write(
+    rows.map((row) => ({ ...row, value: row.key })),
+    { sync: false },
+  );
+  const seek = vi.spyOn(await loadBinding(importBinding), "iterator_seek");
+  const range = { column: "log", start: Buffer.from("a"), end: Buffer.from("d") } as const;
+  const cursor = db.openCursor(range, { reverse });
+  const found = [...cursor.next(1)];
+
+  for (const target of reverse ? ["c\0"] : ["a\0", "a\0\0", "b\0", "b", "a\0"]) {
+    cursor.seek(Buffer.from(target));
+    found.push(...cursor.next(1));
+  }
+
+  expect(found.map(({ key }) => Buffer.from(key).toString())).toEqual(keys);
+  expect(seek).toHaveBeenCalledTimes(seeks);
+});
