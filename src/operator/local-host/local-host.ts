@@ -37,6 +37,7 @@ import { LocalVolumes } from "./local-volumes.ts";
 import { claimedPorts } from "./port-claims.ts";
 import { choosePorts } from "./ports.ts";
 import { probeReadiness } from "./readiness-probe.ts";
+import { isInTheWay } from "./retained-in-the-way.ts";
 import { errorCode } from "../../utils/thrown.ts";
 
 const RESTORE_GRACE_MS = 5000;
@@ -199,7 +200,7 @@ export class LocalHost implements Host {
       return null;
     }
     if (movesVolumes) {
-      await this.#setAside(resource, state.pods);
+      await this.#setAside(resource, state);
     }
     const pods = await Promise.all(
       state.pods.map((record) =>
@@ -465,26 +466,17 @@ export class LocalHost implements Host {
     return ports;
   }
 
-  /**
-   * Renames the retained volume of a removed member before a new member is added at its ordinal.
-   * The removed member never comes back, and the new one needs an empty volume.
-   */
-  async #setAside({ spec, status }: RaftCluster, pods: readonly PodRecord[]): Promise<void> {
-    const operation = status?.operation;
-    const isKept = spec.storage.retentionPolicy.whenScaled === "Retain";
-    if (operation?.type !== "AddMember" || !isKept) {
+  /** Renames the retained volumes of removed members before new ones get their ordinals. */
+  async #setAside(cluster: RaftCluster, { pods, workload }: LocalState): Promise<void> {
+    if (cluster.status?.operation === undefined) {
       return;
     }
-    const { ordinal, storeID, volumeUID, staleVolumeUID } = operation;
-    if (pods.some((pod) => pod.ordinal === ordinal)) {
-      return;
+    for (const volume of await this.#volumes.list(cluster.metadata.name)) {
+      const isUsed = pods.some(({ ordinal }) => ordinal === volume.ordinal);
+      if (!isUsed && isInTheWay(volume, cluster, workload?.size)) {
+        await this.#keepVolume(volume);
+      }
     }
-    const uid = await this.#volumes.uid(ordinal);
-    const isEarlier = uid === staleVolumeUID || (uid === volumeUID && storeID === undefined);
-    if (uid === null || !isEarlier) {
-      return;
-    }
-    await this.#keepVolume({ ordinal, uid });
   }
 
   async #keepVolume({
