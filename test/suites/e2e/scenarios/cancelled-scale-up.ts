@@ -20,8 +20,9 @@ export const CANCELLED_SCALE_UP: Scenario = {
       );
     await step("three members, and an older claim where the sixth would be", async () => {
       await kubernetes.apply(raftCluster(cluster, { replicas: 3 }));
-      await createClaim(context, { namespace, name: claimName(cluster.name, 5) });
       await waitReady(context, cluster, 180_000);
+      // A new cluster that finds a claim starts all pods up to it, which creates their claims too.
+      await createClaim(context, { namespace, name: claimName(cluster.name, 5) });
     });
     const [claims, pods] = [await readClaims(), await podsOf(context, cluster)];
     try {
