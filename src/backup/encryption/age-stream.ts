@@ -1,3 +1,4 @@
+import { getFips } from "node:crypto";
 import { peek } from "../../utils/peek.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { BackupError } from "../backup-error.ts";
@@ -26,6 +27,7 @@ export async function* encryptStream(
     readonly onFileKey: (fileKey: Uint8Array) => void;
   },
 ): AsyncGenerator<Uint8Array, void, void> {
+  requireCipher();
   const encrypter = new Encrypter();
   for (const recipient of options.recipients) {
     encrypter.addRecipient(recipient);
@@ -52,6 +54,7 @@ export async function* decryptStream(
   source: AsyncIterable<Uint8Array>,
   key: DecryptionKey,
 ): AsyncGenerator<Uint8Array, void, void> {
+  requireCipher();
   await using file = await peek(source, HEADER_BYTES_MAX);
   if (!file.start.includes("\n--- ")) {
     throw damaged(name, "its age header has no end");
@@ -70,6 +73,16 @@ export async function* decryptStream(
   } catch (error) {
     const isKnown = error instanceof BackupError || sourceErrors.has(error);
     throw isKnown ? error : damaged(name, errorText(error));
+  }
+}
+
+/** The age library takes any failure of its cipher for a wrong key or a damaged file. */
+function requireCipher(): void {
+  if (getFips() === 1) {
+    throw new BackupError(
+      "REFUSED",
+      "encrypted backups use ChaCha20-Poly1305, which Node.js does not offer in FIPS mode: run this program without that mode, or use the program age on the file",
+    );
   }
 }
 
