@@ -1,5 +1,6 @@
 import type { SavedMachine } from "../model/saved-machine.ts";
 import type { StateStage } from "../state-machine/types.ts";
+import { isDiskFull } from "../utils/thrown.ts";
 import type { CheckedBytes } from "./snapshot-check.ts";
 
 /** What is known of a snapshot once its whole file is checked. */
@@ -92,7 +93,10 @@ export async function reportingDamage<T>(
   try {
     return await work();
   } catch (error) {
-    await verified(snapshot);
+    // A full disk is certain, and reading a large file again would only delay its report.
+    if (!isDiskFull(error)) {
+      await verified(snapshot);
+    }
     throw error;
   }
 }
