@@ -28,9 +28,9 @@ export interface RaftClusterOptions extends Founding {
   /** The number of voters that `bootstrap` starts. The default is 1. */
   readonly size?: number;
   /**
-   * The options for the timers. With the default, `STEADY_TIMERS`, replacing a killed leader takes
-   * 20 to 40 seconds, so tests of failover choose `USUAL_ELECTIONS`. An empty list keeps the
-   * program's own defaults.
+   * The options for the timers. With the default, `STEADY_TIMERS`, replacing a silent leader takes
+   * 20 to 40 seconds, so tests of that choose `USUAL_ELECTIONS`. An empty list keeps the program's
+   * own defaults.
    */
   readonly elections?: readonly string[];
   /** Returns the command that is put before a node's program. */

@@ -23,9 +23,10 @@ const ENDING_SIGNALS: readonly NodeJS.Signals[] = ["SIGKILL", "SIGTERM", "SIGINT
 export const TOKEN = "test-token-0123456789";
 
 /**
- * The options of a node that neither a busy machine nor a pause disturbs: it starts no election,
- * does not think itself stuck, and lets no request time out. So only the test moves the leader.
- * Leases last at least one and a half of these long election timeouts.
+ * The options of a node that neither a busy machine nor a pause disturbs: it starts no election
+ * while its leader stays connected, does not think itself stuck, and lets no request time out. So
+ * only the test moves the leader. Leases last at least one and a half of these long election
+ * timeouts.
  */
 export const STEADY_TIMERS: readonly string[] = [
   "--election-ticks=1000",
