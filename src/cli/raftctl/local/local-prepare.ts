@@ -131,7 +131,8 @@ export async function prepareCluster(
         `${key.name} is ${isKept ? "created again from its kept data" : `new, with ${members}`}`,
       );
     }
-    await announceShrinking(context, { folder, name: key.name, before: earlier, after: spec });
+    const earlierMembers = earlier?.status?.members ?? [];
+    announceShrinking(context, { folder, name: key.name, members: earlierMembers, after: spec });
     const after = await store
       .change((state) => {
         const nowMs = Date.now();

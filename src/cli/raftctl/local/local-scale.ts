@@ -36,7 +36,8 @@ export async function localScale(context: CommandContext): Promise<ExitCode> {
     );
   }
   const { spec } = manifest;
-  await announceShrinking(context, { folder, name: key.name, before: resource, after: spec });
+  const members = resource.status?.members ?? [];
+  announceShrinking(context, { folder, name: key.name, members, after: spec });
   await new LocalStore({ folder }).apply(manifest, Date.now(), signal);
   const waits = !command.flags.has("no-wait");
   if (waits) {
