@@ -16,6 +16,13 @@ updates:
       - dependency-name: "@nxtedition/rocksdb"
       # Later versions of these, or of their dependencies, do not support Node.js 20.
       - dependency-name: pino-pretty
+      - dependency-name: "@azure/*"
+      - dependency-name: fast-check
+        update-types: ["version-update:semver-major"]
+      - dependency-name: google-auth-library
+        update-types: ["version-update:semver-major"]
+      - dependency-name: "*vitest*"
+        update-types: ["version-update:semver-major"]
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
       - dependency-name: undici
