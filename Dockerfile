@@ -1,6 +1,6 @@
 # One image for the node (the entrypoint) and the operator (`raft-operator` as the command).
 # The base must be Debian or Ubuntu with Node.js 20.19 or newer, npm and glibc 2.34 or newer.
-ARG NODE_IMAGE=docker.io/library/node:24-bookworm-slim
+ARG NODE_IMAGE=docker.io/library/node:26-bookworm-slim
 
 # All stages but the last run on the builder's own processor, and the last runs nothing, so an image
 # for another processor needs no emulation.

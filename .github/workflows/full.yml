@@ -16,7 +16,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       # Development packages count too, because the build bundles some of them.
       - run: npm audit --package-lock-only --include=dev --audit-level=high
   list:
@@ -45,7 +45,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
       - name: Trust Debian's archive, from which the test cluster builds its base image
         run: sudo apt-get update -qq && sudo apt-get install -y -qq debian-archive-keyring

@@ -34,7 +34,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - name: Build Helm and Syft
         run: |
           export GOBIN="$RUNNER_TEMP/bin"

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import { pack, type Place, ReleaseError, ROOT, run, sha256OfFile } from "./programs.ts";
 
-/** The same major version as in the image. */
+/** The version of Node.js inside the plugin. Change it only together with its hashes. */
 const NODE_VERSION = "24.21.0";
 /**
  * The SHA-256 of `bin/node` in that version, by architecture. The executables come from npm

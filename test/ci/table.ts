@@ -5,7 +5,7 @@ export interface Step {
   readonly name: string;
   /** The usual time on two cores with warm caches. Exceeding it is no failure. */
   readonly minutes: number;
-  /** A command for bash, which runs in the repository's folder on Node.js 24. */
+  /** A command for bash, which runs in the repository's folder on Node.js 26. */
   readonly command: string;
   /** These tools are installed first, in this order. */
   readonly needs: readonly ToolName[];

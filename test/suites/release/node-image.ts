@@ -61,7 +61,7 @@ function buildForeign(name: string, version: string, folder: string): void {
     "--variant=extract",
     "--architectures=arm64",
     "--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr",
-    "--include=base-files,base-passwd,ca-certificates,coreutils,dash,libc6,libstdc++6",
+    "--include=base-files,base-passwd,ca-certificates,coreutils,dash,libatomic1,libc6,libstdc++6",
     "bookworm",
     system,
   );
