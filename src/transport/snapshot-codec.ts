@@ -105,10 +105,12 @@ function readMetadata(reader: PeerMessageReader): Snapshot["metadata"] {
 }
 
 function readConfState(reader: PeerMessageReader): ConfState {
-  const lists = { voters: [], learners: [], votersOutgoing: [], learnersNext: [] } satisfies Record<
-    (typeof CONF_STATE_LISTS)[number],
-    number[]
-  >;
+  const lists: Record<(typeof CONF_STATE_LISTS)[number], number[]> = {
+    voters: [],
+    learners: [],
+    votersOutgoing: [],
+    learnersNext: [],
+  };
   let autoLeave = false;
   for (let field = reader.nextField(); field !== 0; field = reader.nextField()) {
     const name = CONF_STATE_LISTS[field - 1];

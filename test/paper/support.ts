@@ -47,11 +47,14 @@ export function tick(node: TestNode, ticks: number): void {
   }
 }
 
+/** `MessageOf` would be `never` for a type that shares its shape, as "requestVote" does. */
+type MessageWithType<T extends MessageType> = Message & { readonly type: T };
+
 export function ofType<T extends MessageType>(
   messages: readonly Message[],
   type: T,
-): readonly MessageOf<T>[] {
-  return messages.filter((message): message is MessageOf<T> => message.type === type);
+): readonly MessageWithType<T>[] {
+  return messages.filter((message): message is MessageWithType<T> => message.type === type);
 }
 
 export function logTerms(node: TestNode): readonly number[] {

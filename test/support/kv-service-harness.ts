@@ -122,7 +122,11 @@ export async function createKvServiceHarness(options: {
       {
         clock,
         used: (bytes) => metrics.rangeBytesReserved(bytes),
-        report: (_name, { kind }) => void (kind === "delayed" || metrics.rangeRefused(kind)),
+        report: (_name, { kind }) => {
+          if (kind !== "delayed") {
+            metrics.rangeRefused(kind);
+          }
+        },
       },
     );
   const keyBudget = budget(options.keyBytesMax);

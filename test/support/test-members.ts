@@ -21,14 +21,18 @@ export function dataFolder(folder: string): string {
 export async function spawnNode(options: RaftNodeProcessOptions = {}): Promise<RaftNodeProcess> {
   const folder = options.folder ?? (await newFolder());
   const node = await RaftNodeProcess.spawn({ ...options, folder });
-  onTestFinished(async () => void (await node.stop()));
+  onTestFinished(async () => {
+    await node.stop();
+  });
   return node;
 }
 
 export async function startNode(options: RaftNodeProcessOptions = {}): Promise<RaftNodeProcess> {
   const folder = options.folder ?? (await newFolder());
   const node = await RaftNodeProcess.start({ ...options, folder });
-  onTestFinished(async () => void (await node.stop()));
+  onTestFinished(async () => {
+    await node.stop();
+  });
   return node;
 }
 

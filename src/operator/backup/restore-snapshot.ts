@@ -92,8 +92,11 @@ export async function restoreSnapshot(
     start.source ??
     (isAsked ? await findSource(cluster, client, signal) : null);
   if (source === null) {
-    // A restore that was called off must not go on writing to the first member's volume.
-    return own && stopOtherJobs(cluster, { client, wanted: null }, signal);
+    if (own !== undefined) {
+      // A restore that was called off must not go on writing to the first member's volume.
+      await stopOtherJobs(cluster, { client, wanted: null }, signal);
+    }
+    return;
   }
   const keys = { ...metadata, ...source, encryption: source.encryption, use: "read" } as const;
   const problem = await whyNotUsableSecrets(client, keys, signal);

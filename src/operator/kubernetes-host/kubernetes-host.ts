@@ -382,7 +382,8 @@ export class KubernetesHost implements Host {
       this.#statefulSets.write(cluster, { workload, manifest: statefulSet }, signal);
     const keepSecrets = (): Promise<void> => this.#retainedSecrets.keep(cluster, signal);
     if (workload.observedSize !== null) {
-      return writeAll([...writes, keepSecrets, writeStatefulSet]);
+      await writeAll([...writes, keepSecrets, writeStatefulSet]);
+      return;
     }
     // The cluster has no StatefulSet yet, so its other objects are written first, and the first
     // failure stops the reconcile. Nothing is gained by continuing: there are no pods to repair

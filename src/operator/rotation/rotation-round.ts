@@ -125,13 +125,15 @@ export class RotationRound {
     }
     if (currentRequest(this.#cluster) !== null) {
       await this.#attempt(() => host.writePending(this.#cluster, "", this.#signal));
-      return await this.#forgetRequest(null);
+      await this.#forgetRequest(null);
+      return;
     }
     const request = newRequest(this.#cluster);
     if (request === null) {
-      return await this.#forgetRequest(
+      await this.#forgetRequest(
         `the annotation ${ROTATE} is invalid or outdated: use kubectl raft rotate`,
       );
+      return;
     }
     const { id, credentials } = request;
     const unfinished = unfinishedCredentials(this.#cluster).filter(

@@ -1,4 +1,5 @@
 import type { ClientCertificates, PeerMode, TlsPolicy } from "../../tls/policy.ts";
+import { assertNever } from "../../utils/assert.ts";
 
 /** The TLS state that one member reports. */
 export type MemberTls =
@@ -86,7 +87,7 @@ function nextPeerMode(
       return isEverywhere ? wanted : "Prefer";
     }
     default:
-      return mode satisfies never;
+      return assertNever(mode);
   }
 }
 

@@ -19,11 +19,13 @@ function write(table, id, { rows, index, random }, note = "n".repeat(200)) {
 export default defineStateMachine({
   tables: [tables.indexed],
   commands: {
+    /** @param {{ table: keyof typeof tables, from: number, count: number }} input */
     fill({ table, from, count }, context) {
       for (let id = from; id < from + count; id += 1) {
         write(table, id, context);
       }
     },
+    /** @param {{ table: keyof typeof tables, id: number }} input */
     update: ({ table, id }, context) =>
       write(table, id, context, tables[table].get(context.rows, id)?.note),
     overwrite: ({ table, id }, context) => write(table, id, context),

@@ -86,7 +86,9 @@ describe("damage in RocksDB's files", () => {
     const { storeId, clusterId } = await cluster.node(2).status();
     await cluster.restart(2);
 
-    await cluster.restart(2, async () => void (await damageTables(probe, 2)));
+    await cluster.restart(2, async () => {
+      await damageTables(probe, 2);
+    });
 
     const node = cluster.node(2);
     expect(await node.status()).toMatchObject({

@@ -67,7 +67,9 @@ it("the manual's outbox delivers each message, although a receiver, a worker and
   const unlucky = startWorker();
   await eventually(() => expect(requests).toBeGreaterThan(0));
   unlucky.kill("SIGKILL");
-  await Promise.all([once(unlucky, "exit"), cluster.kill(await cluster.leader())]);
+  const exited = once(unlucky, "exit");
+  const leader = await cluster.leader();
+  await Promise.all([exited, cluster.kill(leader)]);
   status = 500;
   startWorker();
 

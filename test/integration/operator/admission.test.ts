@@ -133,12 +133,15 @@ function mirror({ containers }: V1PodSpec): void {
 }
 
 function tolerate(spec: V1PodSpec): void {
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- The library types plain JSON as classes.
   spec.tolerations = [...(spec.tolerations ?? []).filter(({ key }) => key !== POOL.key), POOL];
 }
 
 function changeEverything(spec: V1PodSpec): void {
   const node = spec.containers.find((container) => container.name === "node")!;
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- The library types plain JSON as classes.
   node.resources = { requests: { cpu: "3" }, limits: { cpu: "3" } };
+  // oxlint-disable-next-line typescript/no-unsafe-class-instance-assignment -- The library types plain JSON as classes.
   spec.containers = [{ name: "proxy", image: "proxy:1" }, node];
   spec.nodeSelector = { pool: "databases" };
   mirror(spec);

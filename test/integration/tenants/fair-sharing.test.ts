@@ -85,7 +85,9 @@ describe("a quiet tenant beside a busy one", () => {
     const { busy, quiet } = await setup();
     const key = "k".repeat(64 * KIB);
     const [many, one] = [busy.watch(), quiet.watch()];
-    onTestFinished(async () => void (await Promise.all([many.leave(), one.leave()])));
+    onTestFinished(async () => {
+      await Promise.all([many.leave(), one.leave()]);
+    });
     let response: pb.WatchResponse | null;
     do {
       many.create({ key });

@@ -188,6 +188,7 @@ export class ClusterModel {
         return;
       default:
         member.raw.reportUnreachable(random.pick(this.#all()).id);
+        return;
     }
   }
 

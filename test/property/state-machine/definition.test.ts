@@ -6,7 +6,8 @@ import { sized } from "../../support/test-size.ts";
 import { RowsDriver } from "../../unit/state-machine/rows/rows-driver.ts";
 
 const T0 = 1_900_000_000_000;
-const THROWN: Readonly<Record<string, (input: never) => unknown>> = {
+/** These expect text, as an application would, but nothing stops a client from sending any JSON. */
+const THROWN: Readonly<Record<string, (input: string) => unknown>> = {
   bare: (input) => input,
   error: (input) => new Error(input),
   range: (input) => new RangeError(input),
@@ -70,7 +71,7 @@ describe("a definition that is given arbitrary inputs, error texts and values", 
     const seen = { stored: 0, refused: 0 };
     await fc.assert(
       fc.asyncProperty(fc.array(steps, { maxLength: 12 }), async (all) => {
-        type Input = { at: number; key: string; input: never };
+        type Input = { at: number; key: string; input: string };
         const throwers = Object.entries(THROWN).map(([name, make]) => [
           name,
           ({ input }: Input) => {

@@ -129,6 +129,7 @@ export class InteractionEnvironment {
         if (!playOwnCommand(script, this.#stage())) {
           throw new CommandError("unknown command");
         }
+        return;
     }
   }
 
@@ -370,7 +371,7 @@ export class InteractionEnvironment {
 
   #stabilize(nodes: readonly ScriptNode[]): void {
     let rounds = 0;
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       isDone = true;
       rounds += 1;
       if (rounds > STABILIZE_ROUNDS_MAX) {

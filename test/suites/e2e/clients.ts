@@ -29,7 +29,8 @@ export async function waitReady(
   cluster: ClusterRef,
   timeoutMs: number = WAIT_MAX_MS,
 ): Promise<RaftCluster> {
-  let seen: RaftCluster | null = null;
+  // The assertion keeps the type wide, because the compiler does not see the callback assign it.
+  let seen = null as RaftCluster | null;
   try {
     return await waitFor(`${cluster.name} to be Ready`, timeoutMs, async () => {
       seen = await context.kubernetes.raftCluster(cluster);

@@ -49,7 +49,9 @@ export const EMULATORS: readonly Emulator[] = [
       return {
         destination: (host) => ({ gcs: { bucket: BUCKET, ...accessTo(server, host) } }),
         secret: { "key.json": tokens.keyFile() },
-        close: async () => void (await Promise.all([server.close(), tokens.close()])),
+        close: async () => {
+          await Promise.all([server.close(), tokens.close()]);
+        },
       };
     },
   },

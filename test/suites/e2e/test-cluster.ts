@@ -24,7 +24,9 @@ export class TestCluster {
       timeoutMs: 60 * 60_000,
       environment: { CLUSTER_OWNER: `${process.pid}`, CLUSTER_STORE: storeCommand ?? "" },
     });
-    const down = async (): Promise<void> => void (await this.#call(["down"], 300_000));
+    const down = async (): Promise<void> => {
+      await this.#call(["down"], 300_000);
+    };
     if (code !== 0) {
       if (code !== EXIT_ALREADY_UP) {
         await down();

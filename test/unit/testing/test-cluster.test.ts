@@ -10,6 +10,7 @@ import {
   since,
   validated,
 } from "../../../src/index.ts";
+import type { StampedContext } from "../../../src/state-machine/rows/types.ts";
 import { createTestCluster, NondeterminismError } from "../../../src/testing/index.ts";
 import { bank } from "../../support/defined-bank.ts";
 
@@ -72,7 +73,7 @@ describe("a definition", () => {
   });
 
   it("lets no client run a timer, or a method of Object", () => {
-    const context = { timer: null, version: 2, timers: {} } as never;
+    const context = { timer: null, version: 2, timers: {} } as unknown as StampedContext;
     const apply = (call: unknown) => () => bank.apply(call, {} as never, context);
 
     expect(apply({ timer: "payment" })).toThrow('a command must be {"command": NAME');

@@ -60,7 +60,9 @@ async function play(sites: Sites, destination: Destination): Promise<void> {
     await proxyTo(context, east.ref("demo"), 0),
     await proxyTo(context, west.ref("demo"), 0),
   ];
-  cleanup.defer(async () => void (await Promise.all([toEast.close(), toWest.close()])));
+  cleanup.defer(async () => {
+    await Promise.all([toEast.close(), toWest.close()]);
+  });
   await using server = await step("an API server with both addresses", () =>
     KubeApiServer.start(apiServerProgram(), { address: toEast.address, files }, [
       `--etcd-servers=https://${toWest.address}`,

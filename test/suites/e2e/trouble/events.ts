@@ -8,6 +8,7 @@ import {
   selectorText,
 } from "../../../../src/operator/crd/names.ts";
 import { REPLACE_MEMBER } from "../../../../src/operator/crd/replace-request.ts";
+import { assertNever } from "../../../../src/utils/assert.ts";
 import { type ClusterRef, patchSpec, scale } from "../clients.ts";
 import { killedOnDispose } from "../command.ts";
 import { deleteSecrets, untilSecretsMissed } from "../deleted-secrets.ts";
@@ -114,6 +115,8 @@ export async function beginEvent(stage: Stage, event: TroubleEvent, scene: Scene
     case "quota":
       await kubectl(stage, ["create", "quota", "exhausted", `--hard=${event.resource}=0`]);
       return atEnd(() => kubectl(stage, ["delete", "quota", "exhausted"]));
+    default:
+      return assertNever(event);
   }
 }
 

@@ -113,7 +113,12 @@ export class Replacements {
     const { nodeID, ordinal } = this.#random.pick(members);
     const { replacesFor } = this.#simulation.options;
     if (replacesFor !== undefined) {
-      return replacesFor === "storageClass" ? this.#changeClass() : this.#failDisk(ordinal);
+      if (replacesFor === "storageClass") {
+        this.#changeClass();
+      } else {
+        this.#failDisk(ordinal);
+      }
+      return;
     }
     const text = replaceRequestText(clusterID, { nodeID, acceptsDataLoss: false });
     this.#tell(`user asks to replace ${nodeID}`);

@@ -1,5 +1,6 @@
 import type { RaftCluster, RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
 import type { Random } from "../../../support/random.ts";
+import { assertNever } from "../../../../src/utils/assert.ts";
 import type { SimProcess } from "../node.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
@@ -163,6 +164,8 @@ export class User {
       }
       case "deleteByForce":
         return this.#pods.deleteByForce(place);
+      default:
+        return assertNever(act);
     }
   }
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-reconciler.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { sized } from "../../../support/test-size.ts";
+import { assertNever } from "../../../../src/utils/assert.ts";
 import { FakeWorld, KEY, makeSpec } from "./fake-world.ts";
 
 const SIGNAL = new AbortController().signal;
@@ -114,6 +115,9 @@ class Chaos {
         world.delete();
         await this.settle();
         world.cluster = world.newCluster(makeSpec());
+        return;
+      default:
+        return assertNever(mishap);
     }
   }
 

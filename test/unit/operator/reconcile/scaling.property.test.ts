@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { sized } from "../../../support/test-size.ts";
+import { assertNever } from "../../../../src/utils/assert.ts";
 import type { FakeWorld } from "./fake-world.ts";
 import { KEY } from "./fake-world.ts";
 import {
@@ -192,7 +193,10 @@ class Chaos {
         const { storage } = world.current().spec;
         const retentionPolicy = { ...storage.retentionPolicy, whenScaled: mishap.whenScaled };
         world.setStorage({ ...storage, retentionPolicy });
+        return;
       }
+      default:
+        return assertNever(mishap);
     }
   }
 

@@ -19,7 +19,9 @@ async function start(
 ): Promise<{ url: string; port: number }> {
   const registry = new Registry();
   const etcdRegistry = new Registry();
-  void new Gauge({ name: "etcd_name", help: "one of etcd's", registers: [etcdRegistry] });
+  etcdRegistry.registerMetric(
+    new Gauge({ name: "etcd_name", help: "one of etcd's", registers: [] }),
+  );
   const clock = new ManualClock();
   const health: HealthAccess = {
     ...failingAccess(

@@ -12,9 +12,11 @@ import { installLastingGlobals } from "../../../../src/state-machine/rows/lastin
 import { call, driverIn, MODES, T0 } from "./checked-drivers.ts";
 
 const OVERFLOW = "Maximum call stack size exceeded";
-const throwing = (make: (input: never) => unknown) => (input: never) => {
-  throw make(input);
-};
+const throwing =
+  <Input>(make: (input: Input) => unknown) =>
+  (input: Input) => {
+    throw make(input);
+  };
 
 describe.each(MODES)("an error of a command, with the checks in the mode %s", (mode) => {
   class SeatError extends RangeError {}
@@ -24,13 +26,13 @@ describe.each(MODES)("an error of a command, with the checks in the mode %s", (m
       rows.put("written", true);
       throw new RangeError(text);
     },
-    called: throwing((text) => RangeError(text)),
-    subclass: throwing((text) => new SeatError(text)),
+    called: throwing((text: string) => RangeError(text)),
+    subclass: throwing((text: string) => new SeatError(text)),
     zone: (timeZone: string) => new Intl.DateTimeFormat("en", { timeZone }).format(0),
-    bare: throwing((input) => input),
-    assigned: throwing((input) => Object.assign(new Error("no"), input)),
-    plain: throwing((text) => new Error(text)),
-    coded: throwing((text) => new ApplicationError("OWN", text)),
+    bare: throwing((input: unknown) => input),
+    assigned: throwing((input: object) => Object.assign(new Error("no"), input)),
+    plain: throwing((text: string) => new Error(text)),
+    coded: throwing((text: string) => new ApplicationError("OWN", text)),
     recurse: () => recurse(0),
     spread: () => Math.max(...Array.from({ length: 1_000_000 }, () => 1)),
   };

@@ -36,6 +36,8 @@ const RULES: RowRules = {
         }
         return found;
       }
+      default:
+        return assertNever(step);
     }
   },
   query: (_request, rows) => [...rows.entries()],
