@@ -62,6 +62,8 @@ export interface VolumeObservation {
     readonly isFromTemplate?: boolean;
     /** True if the claim's volume was filled from a storage snapshot or from another volume. */
     readonly hasDataSource?: boolean;
+    /** True if the claim lacks the cluster's label, so the StatefulSet has not created it. */
+    readonly isUnlabelled?: boolean;
   };
 }
 

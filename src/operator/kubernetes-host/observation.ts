@@ -4,6 +4,7 @@ import {
   ADMIN_PORT,
   adminAddress,
   claimOrdinal,
+  CLUSTER_LABEL,
   CONTAINER_NAME,
   NODE_IMAGES_ANNOTATION,
   PEER_PORT,
@@ -273,6 +274,7 @@ export function observeVolume(
             isUnused: isUnused(claim),
             ...(isFromTemplate && { isFromTemplate }),
             ...((claim.spec?.dataSource ?? claim.spec?.dataSourceRef) && { hasDataSource: true }),
+            ...(claim.metadata.labels?.[CLUSTER_LABEL] !== clusterName && { isUnlabelled: true }),
           },
         },
       ];

@@ -103,8 +103,10 @@ function deletePodAndVolume(
   // A volume that existed before the addition began may hold a user's data, so a cancelled
   // scale-up keeps it. If the member is still wanted, its next attempt needs a new volume, and an
   // older one goes if the node has reported it as empty. Only then is a store id recorded.
+  // A claim without the label is not seen before it has a member, so its uid was not recorded.
+  const isOlder = volume?.uid === volumeUID || volume?.claim?.isUnlabelled === true;
   const isStillWanted = view.target > view.voters.length;
-  const isOwn = volume?.uid !== volumeUID || (storeID !== undefined && isStillWanted);
+  const isOwn = !isOlder || (storeID !== undefined && isStillWanted);
   return volume === null || !isOwn
     ? null
     : deleteVolume(volume, {

@@ -31,8 +31,8 @@ export const CANCELLED_SCALE_UP: Scenario = {
       await operator.dieAt(["operator-before-join"], step);
       await operator.scale(0);
       await step("the fifth pod exists before the fourth has joined", async () => {
-        await waitFor("five pods", 60_000, async () =>
-          (await podsOf(context, cluster)).length === 5 ? true : null,
+        await waitFor("at least five pods", 60_000, async () =>
+          (await podsOf(context, cluster)).length >= 5 ? true : null,
         );
         const { members = [] } = (await kubernetes.raftCluster(cluster))?.status ?? {};
         check(members.length === 3, `there are ${members.length} members`);

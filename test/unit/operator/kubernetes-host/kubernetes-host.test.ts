@@ -105,7 +105,9 @@ describe("kubernetes host: observe", () => {
       const status = { clusterID: "c", members: [{ ordinal: 1 }, { ordinal: -1 }] };
       world.server.change("raftclusters", "demo", { status }, "status");
 
-      expect(await claims(world)).toEqual(["data-demo-1"]);
+      expect((await world.observe()).volumes).toMatchObject([
+        { name: "data-demo-1", claim: { isUnlabelled: true } },
+      ]);
     });
 
     it("are nobody's where a resource is deleted that never had a cluster", async () => {

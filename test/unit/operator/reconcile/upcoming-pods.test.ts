@@ -228,6 +228,30 @@ describe("a cancelled scale-up", () => {
     expect(world.volumes.get(3)).toBe(older);
   });
 
+  it("keeps a claim without the cluster's label, which is seen only once it has a member", async () => {
+    const world = await startCluster(3);
+    const older = world.addVolume(3);
+    const observe = world.observe.bind(world);
+    const claim = { storageClassName: null, isUnused: false, isUnlabelled: true };
+    let isSeen = false;
+    world.observe = async () => {
+      const seen = await observe();
+      isSeen ||= world.theRaft().learners.length > 0;
+      const volumes = (seen?.volumes ?? []).flatMap((volume) =>
+        volume.uid !== older.uid ? [volume] : isSeen ? [{ ...volume, claim }] : [],
+      );
+      return seen && { ...seen, volumes };
+    };
+    world.theRaft().catchesUp = false;
+    await scale(world, 5);
+    expect(world.theRaft().learners).toHaveLength(1);
+
+    await scale(world, 3);
+
+    expectReady(world, [0, 1, 2]);
+    expect(ordinalsOf(world.volumes)).toEqual([0, 1, 2, 3]);
+  });
+
   it("keeps a volume that somebody created before the operator could", async () => {
     const world = await startCluster(3);
     world.starting.add(3);
