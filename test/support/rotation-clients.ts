@@ -65,7 +65,7 @@ export async function holdWatch(
   using client = new SecretClient(address, secret);
   const file = (name: string): Buffer | null =>
     name in secret ? Buffer.from(secret[name] ?? "") : null;
-  const watch = WatchClient.connect(address.replace("127.0.0.1", "localhost"), {
+  const watch = WatchClient.connect(address, {
     headers: await client.headers(),
     hasOwnConnection: true,
     security: credentials.createSsl(file("ca.crt"), file("tls.key"), file("tls.crt")),

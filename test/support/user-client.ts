@@ -9,6 +9,7 @@ import { etcdserverpb as pb, raft } from "../../src/gen/proto.js";
 import { RPC_CODE, RpcError, rpcCodeOf } from "../../src/grpc/rpc-error.ts";
 import type { RaftNodeProcess } from "./raft-node-process.ts";
 import { WatchClient } from "./watch-client.ts";
+import { SERVER_NAME } from "./server-name.ts";
 
 const { v1 } = raft;
 
@@ -37,6 +38,7 @@ export class UserClient {
     this.address = address;
     this.login = login;
     this.#grpc = new Client(address, login.security ?? credentials.createInsecure(), {
+      ...SERVER_NAME,
       "grpc.max_receive_message_length": -1,
       "grpc.use_local_subchannel_pool": 1,
     });

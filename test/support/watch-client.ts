@@ -9,6 +9,7 @@ import { etcdserverpb, mvccpb } from "../../src/gen/proto.js";
 import { toInternalError } from "../../src/grpc/rpc-error.ts";
 import type { RpcContext, RpcService, WriteResponse } from "../../src/grpc/rpc.ts";
 import { WakeUp } from "../../src/utils/wake-up.ts";
+import { SERVER_NAME } from "./server-name.ts";
 
 const { WatchRequest, WatchResponse } = etcdserverpb;
 const { DELETE } = mvccpb.Event.EventType;
@@ -229,6 +230,7 @@ class GrpcStream implements WatchTransport {
       metadata.set(name, value);
     }
     this.#client = new Client(address, options.security, {
+      ...SERVER_NAME,
       "grpc.use_local_subchannel_pool": options.hasOwnConnection ? 1 : 0,
     });
     this.#call = this.#client.makeBidiStreamRequest(

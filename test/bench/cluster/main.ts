@@ -330,7 +330,10 @@ async function prepareGenerators(
 async function createTlsDir(folder: string): Promise<string> {
   const tlsDir = join(folder, "tls");
   const authority = await TestCa.create("bench");
-  await writeCertificates(tlsDir, { pair: await authority.issue(), trusted: [authority] });
+  await writeCertificates(tlsDir, {
+    pair: await authority.issue({ dns: ["localhost"] }),
+    trusted: [authority],
+  });
   process.env[AUTHORITY_VARIABLE] = join(tlsDir, "ca.crt");
   return tlsDir;
 }

@@ -18,7 +18,11 @@ beforeAll(async () => {
   const folder = await createNodeFolder();
   [members, clients] = [await TestCa.create("members"), await TestCa.create("clients")];
   const tls = join(folder, "tls");
-  const files = { pair: await members.issue(), trusted: [members], clientAuthorities: [clients] };
+  const files = {
+    pair: await members.issue({ dns: ["localhost"] }),
+    trusted: [members],
+    clientAuthorities: [clients],
+  };
   await writeCertificates(tls, files);
   const args = [`--tls-dir=${tls}`];
   node = await RaftNodeProcess.start({ folder, peerAddress: "127.0.0.1:2380", args });

@@ -12,6 +12,7 @@ import type { ClientMethod } from "../../../src/grpc/unary-client.ts";
 import { eventually } from "../../support/eventually.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 import { TOKEN } from "../../support/raft-node-process.ts";
+import { SERVER_NAME } from "../../support/server-name.ts";
 
 /** A method of the table. It may be a stream, if one request gets one response. */
 export type TestMethod<Request, Response> = Omit<ClientMethod<Request, Response>, "name" | "shape">;
@@ -26,6 +27,7 @@ export class TestClient {
 
   constructor(address: string, security: ChannelCredentials = credentials.createInsecure()) {
     this.grpc = new Client(address, security, {
+      ...SERVER_NAME,
       "grpc.max_send_message_length": -1,
       "grpc.use_local_subchannel_pool": 1,
     });

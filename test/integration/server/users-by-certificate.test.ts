@@ -28,7 +28,7 @@ async function start(): Promise<{
   const cluster = await TestCa.create("cluster");
   const clients = await TestCa.create("clients");
   await writeCertificates(join(folder, "tls"), {
-    pair: await cluster.issue(),
+    pair: await cluster.issue({ dns: ["localhost"] }),
     trusted: [cluster],
     clientAuthorities: [clients],
   });

@@ -43,7 +43,7 @@ export class SharedNode {
     const folder = await createNodeFolder();
     const cas = { member: await TestCa.create("members"), client: await TestCa.create("clients") };
     await writeCertificates(join(folder, "tls"), {
-      pair: await cas.member.issue(),
+      pair: await cas.member.issue({ dns: ["localhost"] }),
       trusted: [cas.member],
       clientAuthorities: [cas.client],
     });
