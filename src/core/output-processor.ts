@@ -246,7 +246,7 @@ export class OutputProcessor {
 
   async #applyEntries(committed: readonly Entry[]): Promise<void> {
     const { clock, marks, queries } = this.#dependencies;
-    for (let rest = committed; rest[0] !== undefined; ) {
+    for (let rest = committed; rest[0] !== undefined;) {
       const reading = queries?.close() ?? null;
       if (reading !== null) {
         await reading;

@@ -273,7 +273,7 @@ export class FairBudget {
       this.#waiters.firstOf(changed)?.grant();
     }
     let blocked: Waiter | null = null;
-    for (let skipped = 0; blocked === null && skipped < this.#waiters.owners; ) {
+    for (let skipped = 0; blocked === null && skipped < this.#waiters.owners;) {
       const waiter = this.#waiters.peek();
       if (waiter === undefined) {
         break;

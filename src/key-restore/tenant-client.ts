@@ -365,7 +365,7 @@ export async function* recordPages(
   progress: (keys: number) => void,
 ): AsyncGenerator<readonly mvccpb.KeyValue[], void, void> {
   let count = 0;
-  for (let { key } = request; ; ) {
+  for (let { key } = request; ;) {
     let last: mvccpb.KeyValue | undefined;
     try {
       for await (const { rangeResponse } of member.stream(KV.RangeStream, { ...request, key })) {

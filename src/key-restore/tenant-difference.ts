@@ -9,8 +9,7 @@ import { LARGE_VALUE_BYTES } from "../model/key-value.ts";
 import { QueuedPuts, queuesOf } from "./queued-keys.ts";
 
 export type TenantChange =
-  | ({ readonly kind: "put" } & TenantKey)
-  | { readonly kind: "delete"; readonly key: Uint8Array };
+  ({ readonly kind: "put" } & TenantKey) | { readonly kind: "delete"; readonly key: Uint8Array };
 
 /**
  * A put or deletion that a tenant restore will write. `replacedBytes` is the size of the existing

@@ -36,7 +36,7 @@ export async function* differences(
 ): AsyncGenerator<readonly [Difference, ...Difference[]], void, void> {
   const [wanted, present] = [new Cursor(source), new Cursor(target)];
   let found: Difference[] = [];
-  for (let hasEnded = false; ; ) {
+  for (let hasEnded = false; ;) {
     const [first] = found;
     if (first !== undefined && (found.length >= CHANGES_MAX || wanted.needsPage || hasEnded)) {
       yield [first, ...found.slice(1)];

@@ -59,7 +59,7 @@ export async function sitOutPause(
   dependencies: KeyspaceWriterDependencies,
 ): Promise<void> {
   const { port, clock, signal } = dependencies;
-  for (let [waitedMs, step] = [0, facts.progress.step]; waitedMs < PAUSE_MAX_MS; ) {
+  for (let [waitedMs, step] = [0, facts.progress.step]; waitedMs < PAUSE_MAX_MS;) {
     await clock.sleep(PAUSE_LOOK_MS, signal);
     const { gate, progress } = await port.describe();
     if (gate.attempt !== facts.gate.attempt) {

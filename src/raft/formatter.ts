@@ -324,7 +324,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 /** Bytes as a Go string literal. */
 export function quote(bytes: Uint8Array): string {
   let quoted = "";
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const { text, length } = decodeRune(bytes, at);
     if (text === null) {
       quoted += `\\x${(bytes[at] ?? 0).toString(16).padStart(2, "0")}`;

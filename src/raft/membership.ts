@@ -12,12 +12,7 @@ import type { ConfChangeRequest, ConfChangeSingle, ConfState, NodeId } from "./t
  */
 
 export type MembershipRefusal =
-  | "alreadyJoint"
-  | "joint"
-  | "notJoint"
-  | "noVoters"
-  | "removesAllVoters"
-  | "moreThanOneVoter";
+  "alreadyJoint" | "joint" | "notJoint" | "noVoters" | "removesAllVoters" | "moreThanOneVoter";
 
 export type MembershipResult =
   | {

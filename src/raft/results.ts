@@ -16,11 +16,7 @@ export type ConfChangeRefusal = "pending" | "alreadyJoint" | "notJoint" | "malfo
  * - `forwardingDisabled`: this node does not lead and may not forward.
  */
 export type DropReason =
-  | "noLeader"
-  | "logFull"
-  | "transferring"
-  | "notMember"
-  | "forwardingDisabled";
+  "noLeader" | "logFull" | "transferring" | "notMember" | "forwardingDisabled";
 
 export type ProposeResult =
   | {
@@ -64,8 +60,7 @@ export type IgnoreReason =
   | "lease";
 
 export type StepResult =
-  | { readonly kind: "stepped" }
-  | { readonly kind: "ignored"; readonly reason: IgnoreReason };
+  { readonly kind: "stepped" } | { readonly kind: "ignored"; readonly reason: IgnoreReason };
 
 export const STEPPED: StepResult = { kind: "stepped" };
 

@@ -11,8 +11,7 @@ export interface InitialState {
  */
 export type LogReadFailure = "compacted" | "unavailable";
 export type TermResult =
-  | { readonly kind: "term"; readonly term: Term }
-  | { readonly kind: LogReadFailure };
+  { readonly kind: "term"; readonly term: Term } | { readonly kind: LogReadFailure };
 export type EntriesResult =
   | { readonly kind: "entries"; readonly entries: readonly Entry[] }
   | { readonly kind: LogReadFailure }

@@ -206,7 +206,7 @@ class BlockFile implements Disposable {
       const bytes = Buffer.allocUnsafe(length);
       const found = readSync(this.#open(), bytes, 0, length, position);
       assert(found === length, "a temporary file has {} bytes of a block of {}", found, length);
-      for (let at = 0; at < length; ) {
+      for (let at = 0; at < length;) {
         const row = rowAt(bytes, at);
         at = row.end;
         yield row;

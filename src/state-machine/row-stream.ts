@@ -81,7 +81,7 @@ export class RowEncoder {
 
   *#addAcrossChunks(parts: readonly Uint8Array[]): Generator<Buffer, void, void> {
     for (const part of parts) {
-      for (let at = 0; at < part.length; ) {
+      for (let at = 0; at < part.length;) {
         if (this.#filled === this.#chunk.length) {
           yield this.take();
         }

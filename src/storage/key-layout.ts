@@ -19,11 +19,7 @@ export const COLUMN_NAMES = ["default", "log", "state"] as const;
 export type ColumnName = (typeof COLUMN_NAMES)[number];
 
 export type RaftRecordName =
-  | "storeFormat"
-  | "identity"
-  | "hardState"
-  | "logBounds"
-  | "valuesSynced";
+  "storeFormat" | "identity" | "hardState" | "logBounds" | "valuesSynced";
 
 export type StateRecordName = "applied" | "confState" | "memberBook";
 

@@ -171,7 +171,7 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
 
   rows(prefix = ""): Record<string, unknown> {
     const rows: [string, unknown][] = [];
-    for (let start = ""; ; ) {
+    for (let start = ""; ;) {
       const page = this.#twins.rows.browse({ prefix, start, limit: Infinity });
       const last = page.at(-1);
       if (last === undefined) {

@@ -111,10 +111,7 @@ function chainOf(leaf: DetailedPeerCertificate): readonly X509Certificate[] {
   const chain = new Set<DetailedPeerCertificate>();
   // Follows the certificate's issuers until one repeats, because a root CA is its own issuer, or
   // until one is missing, which can happen although Node.js's types say otherwise.
-  for (
-    let one: DetailedPeerCertificate | undefined = leaf;
-    one !== undefined && !chain.has(one);
-  ) {
+  for (let one: DetailedPeerCertificate | undefined = leaf; one !== undefined && !chain.has(one);) {
     chain.add(one);
     one = one.issuerCertificate;
   }

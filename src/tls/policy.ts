@@ -58,8 +58,7 @@ export type Identity =
 
 /** Whether a connection uses TLS and, if so, whose certificate it has shown. */
 export type Security =
-  | { readonly kind: "plaintext" }
-  | { readonly kind: "tls"; readonly identity: Identity };
+  { readonly kind: "plaintext" } | { readonly kind: "tls"; readonly identity: Identity };
 
 export type GuardedPort = "client" | "peer" | "admin";
 

@@ -15,7 +15,7 @@ export async function peek(
 ): Promise<PeekedStream> {
   const rest = source[Symbol.asyncIterator]();
   const first: Uint8Array[] = [];
-  for (let bytes = 0; bytes < length; ) {
+  for (let bytes = 0; bytes < length;) {
     const next = await rest.next();
     if (next.done === true) {
       break;

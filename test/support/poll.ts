@@ -26,7 +26,7 @@ async function runFor(
   durationMs: number,
   { progress, signal }: { readonly progress: () => number; readonly signal: AbortSignal },
 ): Promise<void> {
-  for (let leftMs = durationMs; leftMs > 0; ) {
+  for (let leftMs = durationMs; leftMs > 0;) {
     const [startMs, before] = [nowMs(), progress()];
     await pause(Math.min(STEP_MS, leftMs), undefined, { signal });
     leftMs = progress() === before ? leftMs - Math.min(nowMs() - startMs, 2 * STEP_MS) : durationMs;

@@ -18,10 +18,7 @@ export interface HealthAccess extends NodeAccess {
 
 /** The names of the health checks, which are the same as in etcd. */
 export type CheckName =
-  | "data_corruption"
-  | "serializable_read"
-  | "linearizable_read"
-  | "non_learner";
+  "data_corruption" | "serializable_read" | "linearizable_read" | "non_learner";
 
 /**
  * The health checks by name. Each returns null if it passes, and returns or throws the reason if it

@@ -218,7 +218,7 @@ class KvService {
     const canDivide = context.takesParts === true;
     const taken = permit === null ? null : await permit;
     try {
-      for (let repairs: RepairWait | null = null; ; ) {
+      for (let repairs: RepairWait | null = null; ;) {
         let range: KvRange | LongRange | null = null;
         try {
           context.trace?.enter("reading");

@@ -222,7 +222,7 @@ export class Archiver {
   async #waitWhile(isBusy: () => boolean, maxMs: number): Promise<void> {
     const { clock } = this.#dependencies;
     const { signal } = new AbortController();
-    for (const endMs = clock.steadyMs() + maxMs; isBusy() && clock.steadyMs() < endMs; ) {
+    for (const endMs = clock.steadyMs() + maxMs; isBusy() && clock.steadyMs() < endMs;) {
       await clock.sleep(STOP_POLL_MS, signal);
     }
   }

@@ -13,8 +13,7 @@ const NO_CHANGES = new Uint8Array(0);
 
 /** The result of comparing a live cluster's data with the last archived state. */
 export type Continuity =
-  | { readonly kind: "same" }
-  | { readonly kind: "different" | "unknown"; readonly why: string };
+  { readonly kind: "same" } | { readonly kind: "different" | "unknown"; readonly why: string };
 
 /**
  * Maintains the fingerprint of the archived data. Raft's terms and indexes cannot identify a
@@ -110,7 +109,7 @@ export class Fingerprints {
       return { kind: "different", why: `the cluster has other data at revision ${revision}` };
     }
     let foundDigest: Uint8Array = NO_CHANGES;
-    for (let next = revision + 1; next <= last; ) {
+    for (let next = revision + 1; next <= last;) {
       const step = await watch.nextUpTo(last);
       if (step.kind === "lost" || step.revision < next) {
         return { kind: "unknown", why: `the cluster no longer has revision ${next} to compare` };

@@ -163,7 +163,7 @@ async function* partsOf(
     body: buffer.subarray(0, filled),
   });
   for await (const piece of pieces) {
-    for (let at = 0; at < piece.length; ) {
+    for (let at = 0; at < piece.length;) {
       if (filled === PART_BYTES) {
         if (number === partsMax) {
           const gibibytes = Math.floor((partsMax * PART_BYTES) / GIB);

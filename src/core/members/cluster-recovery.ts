@@ -103,7 +103,7 @@ export function isApplyingRecovery(storage: Pick<Storage, "memberBook" | "applie
 
 function hasDamagedEntry(storage: Storage): boolean {
   const end: LogIndex = storage.lastIndex() + 1;
-  for (let next = storage.appliedIndex() + 1; next < end; ) {
+  for (let next = storage.appliedIndex() + 1; next < end;) {
     const result = storage.entries(next, end, READ_BYTES_MAX);
     if (result.kind !== "entries") {
       return result.kind === "damaged";
@@ -115,7 +115,7 @@ function hasDamagedEntry(storage: Storage): boolean {
 
 export function* unappliedEntries(storage: Storage): Generator<Entry, void, undefined> {
   const end: LogIndex = storage.lastIndex() + 1;
-  for (let next = storage.appliedIndex() + 1; next < end; ) {
+  for (let next = storage.appliedIndex() + 1; next < end;) {
     const result = storage.entries(next, end, READ_BYTES_MAX);
     assert(result.kind === "entries", "entry {} is not applied, so it must be stored", next);
     yield* result.entries;

@@ -29,8 +29,7 @@ export interface FormatRequest {
 }
 
 export type FormatPlan =
-  | { readonly kind: "propose"; readonly change: ConfChangeRequest }
-  | { readonly kind: "done" };
+  { readonly kind: "propose"; readonly change: ConfChangeRequest } | { readonly kind: "done" };
 
 /** The format versions that the cluster uses and supports, as far as one member knows. */
 export interface FormatStatus {

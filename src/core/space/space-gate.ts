@@ -63,7 +63,7 @@ export class SpaceGate {
       use === "growSlightly" ? this.#smallWrites.enter(small) : this.#waiting[use] < WAITERS_MAX;
     this.#waiting[use] += 1;
     try {
-      for (let idle = 0; ; ) {
+      for (let idle = 0; ;) {
         const refusal = this.#whyNotPass(data, use);
         const isOtherClientNext =
           refusal === null && use === "growSlightly" && !this.#take(small, data);

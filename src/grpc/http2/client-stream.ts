@@ -171,7 +171,7 @@ export class ClientStream {
     }
     this.#beginData(length, FLAG.NONE);
     message.leftBytes -= length;
-    for (let rest = length; rest > 0; ) {
+    for (let rest = length; rest > 0;) {
       const piece = message.pieces[0] ?? new Uint8Array(0);
       const part = piece.length > rest ? piece.subarray(0, rest) : piece;
       rest -= part.length;

@@ -328,7 +328,7 @@ export class FrameSender {
     this.#beginData(stream, length);
     stream.queuedBytes -= length;
     this.#queuedBytes -= length;
-    for (let rest = length; rest > 0; ) {
+    for (let rest = length; rest > 0;) {
       const [piece] = stream.queue;
       if (piece === undefined) {
         return;

@@ -168,11 +168,7 @@ export interface ScrubRequest {
 
 /** Why the operator removes a member and its volume, and then adds a new one at its ordinal. */
 export type ReplacementCause =
-  | "Requested"
-  | "Damaged"
-  | "FailingDisk"
-  | "Unreachable"
-  | "VolumeChange";
+  "Requested" | "Damaged" | "FailingDisk" | "Unreachable" | "VolumeChange";
 
 export interface RemoveMemberOperation {
   readonly type: "RemoveMember";
@@ -206,9 +202,7 @@ export interface ReplaceMemberOperation {
 }
 
 export type MembershipOperation =
-  | AddMemberOperation
-  | RemoveMemberOperation
-  | ReplaceMemberOperation;
+  AddMemberOperation | RemoveMemberOperation | ReplaceMemberOperation;
 
 /**
  * The one bootstrap or membership change that is in progress. It is recorded in the status before

@@ -52,10 +52,7 @@ export type ScaleBlockReason =
   | "MemberDiverged";
 
 export type MemberChangeReason =
-  | "AddingMember"
-  | "PromotingLearner"
-  | "ReplacingMember"
-  | "RemovingMember";
+  "AddingMember" | "PromotingLearner" | "ReplacingMember" | "RemovingMember";
 
 /** The reasons which mean that a change of the spec has not reached all pods and volumes yet. */
 export const SPEC_CHANGE_REASONS = [
@@ -70,12 +67,7 @@ export type SpecChangeReason = (typeof SPEC_CHANGE_REASONS)[number];
 export type SlowStepReason = "Restoring" | "CheckingBackups" | "BackupsExist";
 
 type UnavailableReason =
-  | "QuorumLost"
-  | "NoLeader"
-  | "NodeNotReady"
-  | "NotInitialized"
-  | "Deleting"
-  | "Suspended";
+  "QuorumLost" | "NoLeader" | "NodeNotReady" | "NotInitialized" | "Deleting" | "Suspended";
 
 /** The conditions of a RaftCluster, with the reasons that each of their statuses can have. */
 export interface ClusterReasons {

@@ -48,7 +48,7 @@ export async function relayAccess(
   }: { readonly admin: AdminApi; readonly from: AdminTarget; readonly to: AdminTarget },
   options: AdminCallOptions,
 ): Promise<void> {
-  for (let next = { digest: "", offset: 0 }; ; ) {
+  for (let next = { digest: "", offset: 0 }; ;) {
     const page = await admin.readAccess(from, { ...next, bytesMax }, options);
     await admin.carryAccess(to, { storeId, page, choices }, options);
     if (page.isLast) {

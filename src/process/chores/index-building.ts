@@ -23,7 +23,7 @@ export interface IndexBuildingDependencies {
 export function buildIndexes(dependencies: IndexBuildingDependencies): Disposable {
   const { node, administration, clock, logger } = dependencies;
   const proposeAll = async (): Promise<void> => {
-    for (let step = administration.indexStep(); step !== null && node.isLeader(); ) {
+    for (let step = administration.indexStep(); step !== null && node.isLeader();) {
       await node.propose(step, { deadlineMs: clock.now() + STEP_TIMEOUT_MS, client: "indexes" });
       step = administration.indexStep();
     }

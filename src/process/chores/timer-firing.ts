@@ -55,7 +55,7 @@ export class TimerFiring implements Disposable {
 
   async #fireAll(): Promise<void> {
     const { node, application, clock } = this.#dependencies;
-    for (let count = IN_FLIGHT_MAX; count === IN_FLIGHT_MAX && node.isLeader(); ) {
+    for (let count = IN_FLIGHT_MAX; count === IN_FLIGHT_MAX && node.isLeader();) {
       const nowMs = application.nowMs();
       if (nowMs === null) {
         return;

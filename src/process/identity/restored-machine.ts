@@ -122,7 +122,7 @@ async function* readOwnChunks(
       }
       return taken.buffer;
     };
-    for (let at = 0; at < size; ) {
+    for (let at = 0; at < size;) {
       signal.throwIfAborted();
       const bytes = (await read(at, LENGTH_BYTES)).readUInt32LE();
       yield await read(at + LENGTH_BYTES, bytes);

@@ -91,7 +91,7 @@ export class BboltWriter {
 
   /** Writes all bytes at a page. It loops because a write to a nearly full disk can be partial. */
   async #writeAt(page: number, bytes: Buffer): Promise<void> {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const position = page * PAGE_BYTES + done;
       done += (await this.#file.write(bytes, done, bytes.length - done, position)).bytesWritten;
     }

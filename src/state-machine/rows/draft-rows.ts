@@ -131,7 +131,7 @@ export class DraftRows implements ReadableRows, RawRows {
     const stored = new StoredPages(reverse, (request: ScanRange) =>
       this.#read(() => this.#view.scan(request)),
     );
-    for (let range = whole; ; ) {
+    for (let range = whole; ;) {
       const row = this.#next(range, { stored, reverse });
       if (row === undefined) {
         return;

@@ -41,7 +41,7 @@ export class EmptySpans {
   /** Remembers that `range` has no row, and joins it with the spans that it touches. */
   add(range: RawRange): void {
     let { start, end } = range;
-    for (let span; (span = this.#firstTouching(start, end)) !== null; ) {
+    for (let span; (span = this.#firstTouching(start, end)) !== null;) {
       this.#spans?.delete(span.end);
       start = compareBytes(span.start, start) < 0 ? span.start : start;
       end = compareBytes(span.end, end) > 0 ? span.end : end;

@@ -91,7 +91,7 @@ function scan(json: Uint8Array): { readonly values: number; readonly inexact: st
       values += 1;
     }
     if (byte === QUOTE) {
-      for (at += 1; at < json.length && json[at] !== QUOTE; ) {
+      for (at += 1; at < json.length && json[at] !== QUOTE;) {
         at += json[at] === BACKSLASH ? 2 : 1;
       }
     } else if (byte === COMMA) {
@@ -128,7 +128,7 @@ export function decodeFields(json: Uint8Array, fields: readonly string[]): unkno
   for (let at = 0; at < json.length && json[0] === OPEN; at += 1) {
     const byte = json[at] ?? 0;
     if (byte === QUOTE) {
-      for (at += 1; at < json.length && json[at] !== QUOTE; ) {
+      for (at += 1; at < json.length && json[at] !== QUOTE;) {
         at += json[at] === BACKSLASH ? 2 : 1;
       }
     } else if (depth === 1 && byte === COLON) {

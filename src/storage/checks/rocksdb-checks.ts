@@ -141,7 +141,7 @@ export class RocksDbChecks implements StoreChecks {
     const { generation } = readableLog();
     const range = rangeOfFile(file, generation);
     files.reopen(file);
-    for (let { start } = range; ; ) {
+    for (let { start } = range; ;) {
       const found = db.query({ ...range, start }, { limit: VALUES_PER_LOOKUP });
       const last = found.at(-1);
       if (last === undefined) {
@@ -184,7 +184,7 @@ export class RocksDbChecks implements StoreChecks {
    */
   async *#checkRows(column: ColumnName): CheckSteps {
     const { db } = this.#dependencies;
-    for (let start: Uint8Array = Buffer.of(0); ; ) {
+    for (let start: Uint8Array = Buffer.of(0); ;) {
       // This scan bypasses RocksDB's block cache, so that it does not evict the blocks that clients
       // use.
       const options = { reverse: false, fillCache: false };
@@ -210,7 +210,7 @@ export class RocksDbChecks implements StoreChecks {
   async *#checkLogValues(): CheckSteps {
     const { db, readableLog } = this.#dependencies;
     const lastAtStart = readableLog().lastIndex;
-    for (let next = 0; ; ) {
+    for (let next = 0; ;) {
       const { generation, firstIndex, lastIndex } = readableLog();
       const low = Math.max(next, firstIndex);
       next = Math.min(low + VALUES_PER_LOOKUP, lastAtStart + 1, lastIndex + 1);
@@ -275,7 +275,7 @@ export class RocksDbChecks implements StoreChecks {
     const isNew = !existsSync(path);
     {
       await using handle = await open(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
-      for (let done = 0; done < copy.byteLength; ) {
+      for (let done = 0; done < copy.byteLength;) {
         const written = await handle.write(copy, done, copy.byteLength - done, offset + done);
         done += written.bytesWritten;
       }

@@ -91,7 +91,7 @@ export class TableSums {
     const buffer = Buffer.allocUnsafeSlow(STEP_BYTES);
     let checksum = 0;
     let end = Buffer.alloc(0);
-    for (let position = 0; ; ) {
+    for (let position = 0; ;) {
       const bytes = await this.#read(name, { buffer, position });
       if (bytes === null) {
         return null;

@@ -12,7 +12,7 @@ const PIECE_BYTES: number = 1024 * 1024;
 export async function rewriteDurably(path: string, offset: number): Promise<void> {
   await using handle = await open(path, "r+");
   const piece = Buffer.allocUnsafe(PIECE_BYTES);
-  for (let position = offset; ; ) {
+  for (let position = offset; ;) {
     const { bytesRead } = await handle.read(piece, { position });
     if (bytesRead === 0) {
       break;

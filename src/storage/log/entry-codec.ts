@@ -110,7 +110,7 @@ export type ReadData = (place: ValuePlace) => Uint8Array;
  */
 export function recordsOf(bytes: Uint8Array, firstIndex: LogIndex): readonly Uint8Array[] {
   const records: Uint8Array[] = [];
-  for (let at = 0; at < bytes.byteLength; ) {
+  for (let at = 0; at < bytes.byteLength;) {
     const end = checkRecord(bytes, { at, index: firstIndex + records.length });
     records.push(bytes.subarray(at, end));
     at = end;

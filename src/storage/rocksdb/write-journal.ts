@@ -193,7 +193,7 @@ export class WriteJournal {
       return null;
     }
     const keys: string[] = [];
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const keyStart = at + LENGTH_BYTES;
       at = keyStart + bytes.readUInt32LE(at);
       if (at > keyStart) {

@@ -132,7 +132,7 @@ async function rangeStream(
   const bytes = pb.RangeRequest.encode(request).finish();
   const body = (await connection.call("/etcdserverpb.KV/RangeStream", bytes)) ?? Buffer.alloc(0);
   let found = 0;
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     const end = at + 5 + body.readUInt32BE(at + 1);
     const { rangeResponse } = pb.RangeStreamResponse.decode(body.subarray(at + 5, end));
     found = rangeResponse?.count ?? 0;

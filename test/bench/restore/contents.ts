@@ -19,7 +19,7 @@ export async function readContents(endpoint: string): Promise<Contents> {
   const hash = createHash("sha256");
   const total = { keys: 0, valueBytes: 0 };
   try {
-    for (let key: Uint8Array | null = FILLED_RANGE.key; key !== null; ) {
+    for (let key: Uint8Array | null = FILLED_RANGE.key; key !== null;) {
       const { kvs, more } = await readPage(channel, key);
       for (const record of kvs) {
         hash.update(etcdserverpb.RangeResponse.encode({ kvs: [record] }).finish());

@@ -21,7 +21,7 @@ export function framed(message: Uint8Array, options: { readonly flag?: number } 
 
 function splitMessages(body: Buffer): readonly Buffer[] {
   const messages: Buffer[] = [];
-  for (let at = 0; at + 5 <= body.length; ) {
+  for (let at = 0; at + 5 <= body.length;) {
     const end = at + 5 + body.readUInt32BE(at + 1);
     messages.push(body.subarray(at + 5, end));
     at = end;

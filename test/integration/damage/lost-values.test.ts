@@ -290,7 +290,7 @@ function event(machine: KvStateMachine, revision: number, withPrevious: boolean)
 
 function census(machine: KvStateMachine): number {
   let total = 0;
-  for (let next: CensusPosition | null = CENSUS_START; next !== null; ) {
+  for (let next: CensusPosition | null = CENSUS_START; next !== null;) {
     const position: CensusPosition = next;
     next = machine.readRows((source) =>
       censusStep(position, { ...source, ...source.past() }, (_key, size) => void (total += size)),

@@ -49,7 +49,7 @@ async function restore(
   const store = new LocalStore({ folder: join(copy.root, "default/it") });
   const up = copy.start([...UP, "-f", copy.manifest]);
   const answers: (string | null)[] = [];
-  for (let isUp = false; !isUp; ) {
+  for (let isUp = false; !isUp;) {
     isUp = await Promise.race([up.finished.then(() => true), sleep(5, false)]);
     const port = (await store.read()).ports[0]?.client;
     answers.push(...(port === undefined ? [] : await ask(`127.0.0.1:${port}`)));

@@ -4,7 +4,7 @@ import { onTestFinished } from "vitest";
 export async function readAndStay(url: string, body: string, bytes: number): Promise<void> {
   const reader = (await fetch(url, { method: "POST", body })).body!.getReader();
   onTestFinished(() => reader.cancel());
-  for (let read = 0; read < bytes; ) {
+  for (let read = 0; read < bytes;) {
     read += (await reader.read()).value!.length;
   }
 }

@@ -71,7 +71,7 @@ async function watchWithLimit(
 async function countKeys(client: WatchClient, revision: number): Promise<number> {
   const keys = new Set<string>();
   let count = 0;
-  for (let isComplete = false; !isComplete; ) {
+  for (let isComplete = false; !isComplete;) {
     const { events, header, fragment } = (await client.receive())!;
     for (const { kv } of events) {
       keys.add(Buffer.from(kv!.key!).toString());

@@ -177,7 +177,7 @@ async function neighbourActs(random: Random, requests: RandomKvRequests): Promis
 /** Up to the event of the key `end`. */
 async function eventsOf(watch: WatchClient): Promise<readonly string[]> {
   const events: string[] = [];
-  for (let key = ""; key !== "end"; ) {
+  for (let key = ""; key !== "end";) {
     const response = await watch.receive();
     expect(response).toMatchObject({ canceled: false });
     for (const event of response?.events ?? []) {

@@ -98,7 +98,7 @@ function moduleOf(version: number) {
       scan: (_input: void, { rows }: ReadContext) => [...plain.entries(rows)],
       paged({ name, reverse }: { name: string; reverse: boolean }, { rows }: ReadContext) {
         const keys: string[] = [];
-        for (let after: string | null = ""; after !== null; ) {
+        for (let after: string | null = ""; after !== null;) {
           const page = indexOf(name).page(rows, { after, reverse, limit: 3 });
           keys.push(...page.items.map(({ key }) => key));
           after = page.next;

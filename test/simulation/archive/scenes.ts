@@ -33,7 +33,7 @@ export function createRandomWorld(seed: number): World {
 }
 
 export async function write({ time, random, cluster }: World, seconds: number): Promise<void> {
-  for (const endMs = time.now() + seconds * 1000; time.now() < endMs; ) {
+  for (const endMs = time.now() + seconds * 1000; time.now() < endMs;) {
     await cluster.change(random);
     await time.advance(random.below(500));
   }

@@ -184,7 +184,7 @@ export class LeasingClients {
     const { random } = this.#dependencies;
     const { signal } = this.#lettingEnd;
     let pauseMs = lease.ttlMs / 4;
-    for (let done = 0; done < renewals && !lease.isGone; ) {
+    for (let done = 0; done < renewals && !lease.isGone;) {
       await pause(pauseMs, signal);
       if (signal.aborted) {
         return;

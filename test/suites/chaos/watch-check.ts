@@ -28,13 +28,7 @@ export interface WatchHistory {
 
 /** As etcd names what its watches promise; "true": the events are what clients have written. */
 export type WatchGuarantee =
-  | "true"
-  | "ordered"
-  | "unique"
-  | "atomic"
-  | "reliable"
-  | "resumable"
-  | "bookmarkable";
+  "true" | "ordered" | "unique" | "atomic" | "reliable" | "resumable" | "bookmarkable";
 
 export interface WatchViolation {
   readonly guarantee: WatchGuarantee;

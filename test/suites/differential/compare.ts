@@ -90,9 +90,9 @@ export async function shrink(
     (await compare(reference, kind, some)).difference !== null;
   const first = await compare(reference, kind, commands);
   let current = commands.slice(0, first.compared);
-  for (let size = Math.ceil(current.length / 2); size >= 1; ) {
+  for (let size = Math.ceil(current.length / 2); size >= 1;) {
     let hasShrunk = false;
-    for (let start = 0; start < current.length; ) {
+    for (let start = 0; start < current.length;) {
       const without = [...current.slice(0, start), ...current.slice(start + size)];
       if (await differs(without)) {
         current = without;

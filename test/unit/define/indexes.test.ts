@@ -77,7 +77,7 @@ async function build(driver: RowsDriver): Promise<number> {
 
 async function keysOf(driver: RowsDriver, query: string, input: object): Promise<string[][]> {
   const pages: string[][] = [];
-  for (let after: unknown; after !== null; ) {
+  for (let after: unknown; after !== null;) {
     const page = (await driver.query({ query, input: { ...input, after } })) as {
       items: { key: string }[];
       next: string | null;

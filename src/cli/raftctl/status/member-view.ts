@@ -3,13 +3,7 @@ import { assertNever } from "../../../utils/assert.ts";
 import type { IntegrityView } from "./integrity-view.ts";
 
 export type MemberRole =
-  | "Leader"
-  | "Voter"
-  | "Learner"
-  | "Joining"
-  | "Removed"
-  | "Unassigned"
-  | "-";
+  "Leader" | "Voter" | "Learner" | "Joining" | "Removed" | "Unassigned" | "-";
 
 /**
  * One row of the table of `raftctl status`: a member, or a node outside the configuration. Unknown

@@ -118,7 +118,7 @@ async function countPrefixes(
     call(endpoint, USAGE.CountPrefixes, { tenant }, { deadlineMs, signal });
   let census = await count();
   // Even a reader that does not wait asks a second time, which is enough for a small store.
-  for (let waits = census.isCounting; waits; ) {
+  for (let waits = census.isCounting; waits;) {
     const { rowsRead } = census;
     await pause(POLL_MS, signal);
     census = await count();

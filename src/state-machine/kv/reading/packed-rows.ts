@@ -57,7 +57,7 @@ export function unpackRows(cached: Uint8Array): readonly LocatedRecord[] {
   // A Buffer's `subarray` calls into the runtime for these two properties each time.
   const { buffer, byteOffset } = packed;
   const rows: LocatedRecord[] = [];
-  for (let at = 0; at < packed.length; ) {
+  for (let at = 0; at < packed.length;) {
     const keyBytes = readUint32(packed, at);
     const recordBytes = readUint32(packed, at + 4);
     const keyAt = byteOffset + at + HEADER_BYTES;

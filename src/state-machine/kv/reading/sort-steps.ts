@@ -34,7 +34,7 @@ function* mergeSteps<Item>(
   const merged: Item[] = [];
   let fromRight = 0;
   for (const item of left) {
-    for (let next = right[fromRight]; next !== undefined && order(next, item) < 0; ) {
+    for (let next = right[fromRight]; next !== undefined && order(next, item) < 0;) {
       merged.push(next);
       fromRight += 1;
       next = right[fromRight];

@@ -66,7 +66,7 @@ export function* recordsOf(
     yield rows;
     return;
   }
-  for (let at = 0; at < rows.length; ) {
+  for (let at = 0; at < rows.length;) {
     // Rows may be references, which are short because they only point to a record. So one page of
     // rows may resolve to several pages of records, and only as many as fit into one page are
     // resolved at a time.

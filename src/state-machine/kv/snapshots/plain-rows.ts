@@ -67,7 +67,7 @@ function* plainLatest(view: KeyValueView, overwritten: OverwrittenKeys): RowStep
   for (const rows of latestRows(view, ALL_KEYS)) {
     overwritten.note(rows);
     const pages = recordsOf(view, rows);
-    for (let page = yield* nextPage(view, pages); page !== null; ) {
+    for (let page = yield* nextPage(view, pages); page !== null;) {
       yield page.map(({ key, record }) => ({ key: latestKey(key), value: plainRecord(record) }));
       page = yield* nextPage(view, pages);
     }

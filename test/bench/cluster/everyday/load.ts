@@ -3,8 +3,7 @@ import type { Subject } from "../subject.ts";
 
 /** Either a number of writes without pauses, or a time in which writes arrive at random. */
 export type Phase =
-  | { readonly writes: number }
-  | { readonly rate: number; readonly seconds: number };
+  { readonly writes: number } | { readonly rate: number; readonly seconds: number };
 
 /** The writes and events are counted from the start of the generator. */
 interface Observed {

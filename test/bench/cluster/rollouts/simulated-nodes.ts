@@ -58,7 +58,7 @@ export class SimulatedNodes implements Disposable {
 
   /** The API server ends a watch that falls behind, so it is resumed as a kubelet would do it. */
   async #watch(): Promise<void> {
-    for (let version = "0"; this.#timer !== undefined; ) {
+    for (let version = "0"; this.#timer !== undefined;) {
       const path = `${PODS}?watch=true&fieldSelector=spec.nodeName!%3D&resourceVersion=${version}`;
       this.#events = await this.#server.stream("GET", path);
       for await (const line of createInterface({ input: this.#events })) {

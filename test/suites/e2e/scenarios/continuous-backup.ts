@@ -129,7 +129,7 @@ async function loseEverything(scene: Scene): Promise<void> {
 async function loseBucket(scene: Scene): Promise<void> {
   const { context, cluster, load, way } = scene;
   const writeAndCompact = async (ms: number): Promise<void> => {
-    for (const endMs = Date.now() + ms; Date.now() < endMs; ) {
+    for (const endMs = Date.now() + ms; Date.now() < endMs;) {
       await load.during(100, () => sleep(10_000));
       // The pod may be a moment behind, and must not lose what it has not read yet.
       await sleep(2000);

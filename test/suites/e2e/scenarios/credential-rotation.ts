@@ -204,7 +204,7 @@ async function leak(
 async function underWrites(server: KubeApiServer, work: () => Promise<unknown>): Promise<void> {
   const working = work().then(() => true);
   let name = "";
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     isDone = await Promise.race([working, sleep(100, false)]);
     name = `write-${Date.now()}`;
     const { status, body } = await server.call("POST", CONFIG_MAPS, { metadata: { name } });

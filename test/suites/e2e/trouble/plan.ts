@@ -33,7 +33,7 @@ export function planRounds(seed: number, count: number): readonly Round[] {
   let { replicas } = settingOf(seed);
   return Array.from({ length: count }, () => {
     const round: Round[number][] = [];
-    for (const length = random.between(2, 3); round.length < length; ) {
+    for (const length = random.between(2, 3); round.length < length;) {
       const event = drawEvent(random, replicas);
       if (mayFollow(round, event) && keepsMajority([...round, event], replicas)) {
         round.push({ ...event, pauseMs: random.pick([0, 0, 1000, 3000, 6000]) });

@@ -165,7 +165,7 @@ export class Configurations implements Check {
     },
   ): void {
     let newest: Entry | null = null;
-    for (let next = asked.change; next !== null; ) {
+    for (let next = asked.change; next !== null;) {
       newest = next;
       next = findConfChange(life, next.index + 1, asked.commit + 1);
     }

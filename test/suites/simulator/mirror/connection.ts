@@ -96,7 +96,7 @@ export class Connection implements Source, Target {
     revision: number,
     last: Uint8Array = new Uint8Array(0),
   ): AsyncGenerator<readonly CopiedChange[], void, void> {
-    for (let after: Uint8Array | undefined = last; after !== undefined; ) {
+    for (let after: Uint8Array | undefined = last; after !== undefined;) {
       const all = await this.read(() => this.#keyspace.records(revision));
       const start: Uint8Array = after;
       const rest = all.filter(({ key }) => compareBytes(key, start) > 0);

@@ -65,7 +65,7 @@ export class World {
     limitMs: number,
     pollMs: number = POLL_MS,
   ): Promise<boolean> {
-    for (const endMs = this.time.now() + limitMs; this.time.now() < endMs; ) {
+    for (const endMs = this.time.now() + limitMs; this.time.now() < endMs;) {
       if (await condition()) {
         return true;
       }

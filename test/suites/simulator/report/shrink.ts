@@ -126,7 +126,7 @@ async function skipFaults<T extends Shrinkable>(search: Search<T>): Promise<void
   };
   let size = kept().length;
   while (size > 0 && !search.isOver) {
-    for (let from = 0; from < kept().length && !search.isOver; ) {
+    for (let from = 0; from < kept().length && !search.isOver;) {
       const run = kept().slice(from, from + size);
       const skippedFaults = [...(search.best.skippedFaults ?? []), ...run];
       if (!(await search.accepts({ skippedFaults }))) {

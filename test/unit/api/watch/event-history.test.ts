@@ -39,7 +39,7 @@ function catchUp(history: EventHistory, key: string): { looks: number; found: re
   const range = keyOnly(key);
   const found: number[] = [];
   let looks = 0;
-  for (let from = { revision: 1, sub: 0 }; from.revision <= LAST; ) {
+  for (let from = { revision: 1, sub: 0 }; from.revision <= LAST;) {
     const answer = history.read({
       from,
       isFragment: false,

@@ -68,7 +68,7 @@ it("all deletions of a large range reach a watch as one revision, in fragments i
 
   const told = new Map<number, string[]>([1, 2, 3, 4].map((id) => [id, []]));
   const fragmentsMost = new Map<number, number>();
-  for (let left = 2 * KEYS + 4; left > 0; ) {
+  for (let left = 2 * KEYS + 4; left > 0;) {
     const { watchId, events, fragments } = await receiveWhole(client);
     told.get(watchId)!.push(...events);
     fragmentsMost.set(watchId, Math.max(fragmentsMost.get(watchId) ?? 0, fragments));

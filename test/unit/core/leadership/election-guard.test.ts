@@ -62,7 +62,7 @@ function setup(options: { readonly leader?: NodeId | null } = {}) {
   /** True if it may take part in an election at the end. */
   const pass = (ms: number): boolean => {
     let mayElect = false;
-    for (const endMs = world.clock.now() + ms; world.clock.now() < endMs; ) {
+    for (const endMs = world.clock.now() + ms; world.clock.now() < endMs;) {
       world.clock.advance(TICK_MS);
       guard.observe();
       mayElect = guard.tick();

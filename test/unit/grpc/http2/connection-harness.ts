@@ -242,7 +242,7 @@ export class TestConnection {
 
 export function splitFrames(bytes: Buffer): readonly Frame[] {
   const frames: Frame[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = bytes.readUIntBE(at, 3);
     const end = at + 9 + length;
     if (end > bytes.length) {

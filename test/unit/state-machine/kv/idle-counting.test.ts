@@ -4,7 +4,7 @@ import { KvDriver, put } from "../../../support/kv-driver.ts";
 /** Counts all keys, and returns how many views of the store that has opened. */
 function viewsForCounting({ machine, store }: KvDriver): number {
   const before = store.views;
-  for (let isCounting = true; isCounting; ) {
+  for (let isCounting = true; isCounting;) {
     isCounting = machine.countKeys();
   }
   return store.views - before;
