@@ -103,7 +103,8 @@ export async function tryExample(
   const env = {
     ...process.env,
     ...environment,
-    ETCDCTL_ENDPOINTS: addresses.join(","),
+    // With TLS, etcd3 needs host names, as the manual says.
+    ETCDCTL_ENDPOINTS: addresses.join(",").replaceAll("127.0.0.1", "localhost"),
     ENDPOINT: addresses[0],
     // A machine may name authorities of its own here, which requests prefers to the given ones.
     REQUESTS_CA_BUNDLE: isSecured ? "ca.crt" : undefined,

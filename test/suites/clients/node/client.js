@@ -24,6 +24,8 @@ function connect(options = {}) {
     hosts,
     ...(ETCDCTL_CACERT === undefined ? {} : { credentials }),
     ...options,
+    // Node.js refuses an IP address as the server name of a TLS connection.
+    grpcOptions: { "grpc.ssl_target_name_override": "localhost", ...options.grpcOptions },
   });
 }
 
