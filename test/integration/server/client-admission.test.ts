@@ -102,10 +102,11 @@ it("ContinueAfterLoss raises the revision and hides the history once for each lo
     (await admin.unary(ADMIN.ContinueAfterLoss, { highestKnown }, { token: TOKEN })).revision;
 
   const revision = await raise(500);
-  const { appliedIndex } = await node.status();
+  const { ID } = await client.unary(LEASE.LeaseGrant, { TTL: 3600 });
 
   expect(revision).toBeGreaterThanOrEqual(1_000_000_500);
-  expect([await raise(500), (await node.status()).appliedIndex]).toEqual([revision, appliedIndex]);
+  expect(await raise(500)).toBe(revision);
+  expect((await client.unary(LEASE.LeaseKeepAlive, { ID })).TTL).toBe(3600);
   const past = client.unary(KV.Range, { key: bytes("k"), revision: 2 });
   await expect(past).rejects.toMatchObject({ details: expect.stringContaining("compacted") });
   expect(await client.get("k")).toBe("2");
