@@ -251,7 +251,11 @@ export class RollingCluster {
    * rows are removed.
    */
   async compact(nodeId: number): Promise<GrpcAnswer> {
-    const [row] = await this.read(nodeId, "roll/session/");
+    const rows = await this.#rowsIfAnswered(nodeId, "roll/session/");
+    if (rows === null) {
+      return { kind: "lost", mayBeSent: false };
+    }
+    const [row] = rows;
     return await this.call(
       nodeId,
       "/etcdserverpb.KV/Compact",
@@ -388,15 +392,22 @@ export class RollingCluster {
 
   /** All rows below `prefix`, by a linearizable read at that member. */
   async read(nodeId: number, prefix: string): Promise<etcdserverpb.RangeResponse["kvs"]> {
+    const rows = await this.#rowsIfAnswered(nodeId, prefix);
+    if (rows === null) {
+      throw new Error(`node ${nodeId} did not answer a read of ${prefix}`);
+    }
+    return rows;
+  }
+
+  async #rowsIfAnswered(
+    nodeId: number,
+    prefix: string,
+  ): Promise<etcdserverpb.RangeResponse["kvs"] | null> {
     const connection = await this.#cluster.node(nodeId).connectClient();
     try {
       const key = Buffer.from(prefix);
       const rangeEnd = Buffer.concat([key.subarray(0, -1), Buffer.of((key.at(-1) ?? 0) + 1)]);
-      const answer = await range(connection, { key, rangeEnd });
-      if (answer === null) {
-        throw new Error(`node ${nodeId} did not answer a read of ${prefix}`);
-      }
-      return answer.kvs;
+      return (await range(connection, { key, rangeEnd }))?.kvs ?? null;
     } finally {
       connection.close();
     }
