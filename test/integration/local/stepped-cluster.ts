@@ -234,7 +234,11 @@ export class SteppedCluster {
     const { storeId } = await this.#nodeAt(ordinal);
     const { clusterID: clusterId = "", members = [] } = await this.status();
     const podName = `${KEY.name}-${ordinal}`;
-    const down = members.map((member) => member.podName).filter((name) => name !== podName);
+    // A recovery also has to account for the pods without a member that lie between the others.
+    const { pods } = await this.#store.read();
+    const down = [...new Set([...members, ...pods].map((one) => one.ordinal))]
+      .filter((other) => other !== ordinal)
+      .map((other) => `${KEY.name}-${other}`);
     const request = { clusterId, podName, storeId, keepsRevision: false, down };
     const annotations = { [RECOVER_FROM]: formatRecoverFrom(request) };
     await this.#store.change((state) => {
