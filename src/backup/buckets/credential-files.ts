@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { decodeText } from "../../utils/decode-text.ts";
 import { errorCode, errorText } from "../../utils/thrown.ts";
 import { BackupError } from "../backup-error.ts";
 import type { Environment } from "./bucket-store.ts";
@@ -32,7 +33,7 @@ export async function readCredentialFiles(
 async function readAll(folder: string, names: readonly string[]): Promise<Environment> {
   const read = async (name: string): Promise<readonly [string, string | undefined]> => {
     try {
-      return [name, await readFile(join(folder, name), "utf8")];
+      return [name, decodeText(await readFile(join(folder, name)))];
     } catch (error) {
       if (errorCode(error) === "ENOENT") {
         return [name, undefined];

@@ -12,3 +12,4 @@ export {
   type ResponseContext,
 } from "@kubernetes/client-node";
 export type * as k8s from "@kubernetes/client-node";
+export { ProxyAgent } from "undici";
