@@ -179,11 +179,14 @@ function restoredGate(keyspace: string, sources: AccessSources): Gate {
     return { ...saved, ...stored, attempt };
   }
   const isUnchanged = stored.state === present.state && stored.plan === present.plan;
+  const closedAt = isForeign ? revision : Math.min(present.closedAt, revision);
   return {
     ...present,
     ...stored,
     attempt: isUnchanged ? present.attempt : attempt,
-    closedAt: isForeign ? revision : Math.min(present.closedAt, revision),
+    // A mirror gives its target back to the clients if it finds keys from before the closing. It
+    // must not take the keys of an unfinished copy for theirs.
+    closedAt: saved.state === "target" ? 0 : closedAt,
     historyFrom: saved.historyFrom,
   };
 }

@@ -242,6 +242,14 @@ describe("the tenants of a restored cluster", () => {
     expect(said.includes(BLUE)).toBe(text !== "");
   });
 
+  it("have no keys from before a mirror's closing if the backup has an unfinished copy", () => {
+    const copying = { state: "target", plan: "mirror" } as const;
+    const backup = gated(SAVED, { ...copying, closedAt: 2 });
+    const { state } = restore(backup, gated(backup, { ...copying, closedAt: 9 }));
+
+    expect(state.gateOf(BLUE)).toMatchObject({ ...copying, closedAt: 0 });
+  });
+
   it.each([
     ["suspension", ["incomplete", "suspended"]],
     ["fence", ["fenced", "incomplete"]],
