@@ -87,7 +87,7 @@ export class Life {
     const sentence = `the operator has fenced ${name}, which has not moved away`;
     this.world.expect(model.mayBeFencedAgain, "own-fence", sentence);
     this.world.covered.add("a fence that the operator has raised again");
-    model.set("fenced", true);
+    model.fencedAgain();
   }
 
   #follow(site: Site): void {
@@ -152,9 +152,13 @@ export class Life {
       move.startPod();
     }
     await world.time.sleep(takesOver ? TAKEOVER_MS : 0);
-    let violations = await this.#round();
-    for (let round = 1; round < ROUNDS_MAX && violations.length > 0; round += 1) {
+    let violations: readonly MirrorViolation[] = [];
+    let isSettled = false;
+    for (let round = 0; round < ROUNDS_MAX && !isSettled; round += 1) {
+      const fences = this.#fences;
       violations = await this.#round();
+      // A mirror may raise a fence after the operator's turn, which then needs another round.
+      isSettled = violations.length === 0 && fences === this.#fences;
     }
     this.#report(violations);
     for (const { model, hasUser, resources } of this.#managedPlaces) {
@@ -165,6 +169,10 @@ export class Life {
       world.covered.add(situation);
     }
     world.isCalm = wasCalm;
+  }
+
+  get #fences(): string {
+    return this.places.map(({ model }) => model.tenant?.reasons.has("fenced")).join();
   }
 
   get #managedPlaces(): readonly Place[] {

@@ -69,6 +69,8 @@ export class TenantModel {
   #wasSuspended = false;
   /** True once the operator has had the time to record the fence in the present RaftUser. */
   #isFenceRecorded = false;
+  /** Where the tenant had moved when its fence was last recorded. No backup contains this. */
+  #recordedMove: TenantModel | undefined;
   /** True until the operator has had the time to see that the last fence is gone. */
   mayBeFencedAgain = false;
   /** True if the leases at this place have ever been ended. */
@@ -120,7 +122,16 @@ export class TenantModel {
   settled({ hasResource }: { readonly hasResource: boolean }): void {
     const isFenced = this.tenant?.reasons.has("fenced") === true;
     this.#isFenceRecorded = hasResource && isFenced;
+    this.#recordedMove = isFenced ? this.tenant?.movedTo : this.#recordedMove;
     this.mayBeFencedAgain &&= this.tenant?.reasons.size !== 0;
+  }
+
+  /** The operator has raised the recorded fence again, which names the same move as before. */
+  fencedAgain(): void {
+    this.set("fenced", true);
+    if (this.#recordedMove !== undefined) {
+      this.tenant!.movedTo = this.#recordedMove;
+    }
   }
 
   /** The RaftUser is being deleted, and its status with it. */
