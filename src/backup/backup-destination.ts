@@ -17,6 +17,12 @@ export interface BackupDestination extends Partial<Disposable> {
   /** Streams the content of an object. @throws BackupError MISSING */
   read(key: string): AsyncIterable<Uint8Array>;
   /**
+   * Streams the objects whose keys begin with `prefix`, which may end within a name. The stream
+   * ends only if it is complete, and its memory does not grow with its length. Keys ascend within
+   * each folder, except on the few S3 servers that do not sort.
+   */
+  listing?(prefix: string, options?: ListingOptions): AsyncIterable<ListedObject>;
+  /**
    * Returns the sorted keys that begin with `folder`, which ends with a slash or is empty. `onCold`
    * receives the keys that cannot be read now, because they are in a storage class such as Glacier.
    */
@@ -30,10 +36,7 @@ export interface BackupDestination extends Partial<Disposable> {
     folder: string,
     isWanted: (key: string) => boolean,
   ): Promise<ReadonlyMap<string, number>>;
-  /**
-   * Visits the keys that begin with `folder` in any order, without holding them all in memory.
-   * Unlike `list`, it fails if a subfolder cannot be read. Wrappers of a destination lack it.
-   */
+  /** Visits the keys that begin with `folder`, and fails if a subfolder cannot be read. */
   scan?(folder: string, visit: (key: string, storedMs: number | null) => void): Promise<void>;
   /** Deletes an object. It does nothing if the object does not exist. */
   delete(key: string): Promise<void>;
@@ -43,9 +46,41 @@ export interface BackupDestination extends Partial<Disposable> {
    * encrypted backups. Returns false if that cannot be decided, because permission to read the
    * earlier backups is missing.
    *
-   * @throws BackupError REFUSED if a key is missing or unusable.
+   * @throws BackupError NO_KEY if a key is missing or unusable.
    */
   checkEncryption?(): Promise<boolean>;
+}
+
+export interface ListedObject {
+  readonly key: string;
+  /**
+   * When the object was stored, in Unix milliseconds by the destination's own clock. Use it to
+   * check the time in a file's name, which comes from the clock of whoever wrote the file.
+   */
+  readonly storedMs: number | null;
+  /** True if the object cannot be read now, because it is in a storage class such as Glacier. */
+  readonly isCold: boolean;
+}
+
+export interface ListingOptions {
+  /** Only the keys that sort after this one are listed. It need not exist. */
+  readonly after?: string;
+  /** True if `isCold` must be exact, which can take a further request. */
+  readonly wantsCold?: boolean;
+  /** True to fail at an unreadable subfolder, such as lost+found, instead of leaving it out. */
+  readonly wantsAllFolders?: boolean;
+}
+
+/** Returns the sorted keys that begin with `prefix`. Use it only if they are known to be few. */
+export async function keysIn(
+  destination: Pick<BackupDestination, "listing">,
+  prefix: string,
+): Promise<string[]> {
+  const keys: string[] = [];
+  for await (const { key } of destination.listing?.(prefix) ?? []) {
+    keys.push(key);
+  }
+  return keys.sort();
 }
 
 /** Wraps the content of a small object as the stream that `write` takes. */

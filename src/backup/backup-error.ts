@@ -2,11 +2,17 @@
  * The kinds of failure of a backup operation:
  * - `EXISTS`, `MISSING`: the object does, or does not, exist
  * - `DAMAGED`: a file, or the archive, lacks a part of what it should have
- * - `REFUSED`: a setting or a permission must change first
+ * - `DENIED`: the destination has said that it does not allow this operation on this object, as
+ *   when a permission is missing, or the object is under a legal hold or in cold storage
+ * - `NO_KEY`: the encryption key that a file or a folder needs was not given
+ * - `REFUSED`: another setting must change first, such as wrong credentials
  * - `FULL`: no space is left
- * - `UNAVAILABLE`: there was no response, and trying again may help
+ * - `UNAVAILABLE`: every other failure, also one that is not understood. Trying again may help.
+ *
+ * Only `DENIED` and `NO_KEY` are reasons to skip a check.
  */
-export type BackupErrorCode = "EXISTS" | "MISSING" | "DAMAGED" | "REFUSED" | "FULL" | "UNAVAILABLE";
+export type BackupErrorCode =
+  "EXISTS" | "MISSING" | "DAMAGED" | "DENIED" | "NO_KEY" | "REFUSED" | "FULL" | "UNAVAILABLE";
 
 /** Reading or writing backups has failed. The message tells the user what would help. */
 export class BackupError extends Error {
@@ -17,4 +23,11 @@ export class BackupError extends Error {
     super(message, options);
     this.code = code;
   }
+}
+
+export function hasCode<Code extends BackupErrorCode>(
+  error: unknown,
+  ...codes: readonly Code[]
+): error is BackupError & { readonly code: Code } {
+  return error instanceof BackupError && codes.some((code) => code === error.code);
 }

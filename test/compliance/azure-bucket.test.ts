@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { joinPieces } from "../../src/backup/backup-destination.ts";
 import { openBucket } from "../../src/backup/bucket-providers.ts";
 import type { BucketDestination } from "../../src/backup/buckets/bucket-destination.ts";
-import { PART_BYTES } from "../../src/backup/buckets/bucket-upload.ts";
+import { PART_BYTES } from "../../src/backup/buckets/part-size.ts";
 import { failureOf, openAzure, piecesOf } from "../support/azure-destination.ts";
 import { Azurite, hasAzurite } from "../support/azurite.ts";
 import { describeInPrivateSystem } from "../support/private-system.ts";

@@ -8,6 +8,7 @@ export type S3Operation =
   | "PutObject"
   | "HeadObject"
   | "GetObject"
+  | "ListObjectsV2"
   | "DeleteObject"
   | "CreateMultipartUpload"
   | "UploadPart"
@@ -56,6 +57,10 @@ export class FakeS3 implements AsyncDisposable {
   loses: (call: S3Call) => boolean = () => false;
   /** After how many bytes the body of a download breaks off, or null to send all of it. */
   breaksAfter: (call: S3Call) => number | null = () => null;
+  /** Changes the XML of a successful response, as a proxy or an unusual server might. */
+  rewrite: (body: string, call: S3Call) => string = (body) => body;
+  /** The most objects on a page of a listing. */
+  pageSize = 1000;
   /** The request headers that this server does not know, as some real ones do not. */
   readonly ignored: Set<"range" | "if-none-match"> = new Set();
   readonly #server: Server;
@@ -68,9 +73,9 @@ export class FakeS3 implements AsyncDisposable {
     });
   }
 
-  static async start(): Promise<FakeS3> {
+  static async start(port = 0): Promise<FakeS3> {
     const fake = new FakeS3();
-    fake.#server.listen(0, "127.0.0.1");
+    fake.#server.listen(port, "127.0.0.1");
     await once(fake.#server, "listening");
     return fake;
   }
@@ -114,7 +119,9 @@ export class FakeS3 implements AsyncDisposable {
       );
       const bytes = call.operation === "GetObject" ? this.breaksAfter(call) : null;
       if (bytes === null) {
-        response.end(request.method === "HEAD" ? undefined : answer.body);
+        const sent =
+          typeof answer.body === "string" ? this.rewrite(answer.body, call) : answer.body;
+        response.end(request.method === "HEAD" ? undefined : sent);
       } else {
         response.write(Buffer.from(answer.body ?? "").subarray(0, bytes), () =>
           request.socket.end(),
@@ -176,12 +183,32 @@ export class FakeS3 implements AsyncDisposable {
       case "HeadObject":
       case "GetObject":
         return found === undefined ? refusal(404, "NoSuchKey") : contentOf(found, headers.range);
+      case "ListObjectsV2":
+        return { body: this.#page(url) };
       case "DeleteObject":
         this.objects.delete(key);
         return {};
       default:
         return assertNever(operation);
     }
+  }
+
+  #page({ pathname, searchParams: query }: URL): string {
+    const bucket = pathname.replace(/\/?$/, "/");
+    const after = query.get("continuation-token") ?? query.get("start-after") ?? "";
+    const keys = [...this.objects.keys()]
+      .filter((path) => path.startsWith(`${bucket}${query.get("prefix") ?? ""}`))
+      .map((path) => path.slice(bucket.length))
+      .filter((key) => key > after)
+      .sort();
+    const page = keys.slice(0, this.pageSize);
+    const isTruncated = page.length < keys.length;
+    return [
+      `<?xml version="1.0" encoding="UTF-8"?>\n<ListBucketResult><IsTruncated>${isTruncated}</IsTruncated>`,
+      ...page.map((key) => `<Contents><Key>${key}</Key></Contents>`),
+      isTruncated ? `<NextContinuationToken>${page.at(-1)}</NextContinuationToken>` : "",
+      "</ListBucketResult>",
+    ].join("");
   }
 }
 
@@ -214,7 +241,7 @@ function operationOf({ method }: IncomingMessage, { searchParams }: URL): S3Oper
     case "HEAD":
       return "HeadObject";
     default:
-      return "GetObject";
+      return searchParams.has("list-type") ? "ListObjectsV2" : "GetObject";
   }
 }
 

@@ -1,7 +1,7 @@
 import { ConfigurationError } from "../../process/process-outcome.ts";
 import { openOwnSnapshot, type OwnSnapshot } from "../../snapshot-files/own-snapshot.ts";
 import type { BackupDestination } from "../backup-destination.ts";
-import { BackupError } from "../backup-error.ts";
+import { BackupError, hasCode } from "../backup-error.ts";
 
 /** A snapshot, or a folder of them, at a backup destination. */
 export interface SnapshotObject {
@@ -52,14 +52,14 @@ function isDamage(error: unknown): error is Error {
  * Reads a whole snapshot, and returns false if it is damaged or if these credentials and keys
  * cannot read it.
  *
- * @throws BackupError UNAVAILABLE
+ * @throws BackupError
  */
 export async function isIntact(object: SnapshotObject, signal: AbortSignal): Promise<boolean> {
   try {
     await readObject(object, signal);
     return true;
   } catch (error) {
-    if (isDamage(error) || (error instanceof BackupError && error.code !== "UNAVAILABLE")) {
+    if (isDamage(error) || hasCode(error, "DENIED", "NO_KEY", "MISSING")) {
       return false;
     }
     throw error;

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { errorText } from "../../utils/thrown.ts";
 import { BackupError } from "../backup-error.ts";
-import { interrupted, ProblemError, temporary } from "../buckets/bucket-problems.ts";
+import { ProblemError, temporary } from "../buckets/bucket-problems.ts";
 import type { Download, StoreSettings } from "../buckets/bucket-store.ts";
 import { type Bearer, TokenCache } from "../buckets/token-cache.ts";
 import { requireTokenHost } from "../buckets/token-hosts.ts";
@@ -19,7 +19,7 @@ import { type AzureResponse, type Policy, sendThrough, UNUSED_PROXY } from "./az
 const CLIENT_OPTIONS = { retryOptions: { maxTries: 1 }, proxyOptions: UNUSED_PROXY };
 
 const staleToken = temporary(({ server }) => `${server} no longer accepts the token: try again`);
-const foreignResponse = interrupted(
+const foreignResponse = temporary(
   ({ server, location }) =>
     `the response for ${location} does not come from Azure Blob Storage: check the address of ${server}`,
 );
@@ -69,6 +69,7 @@ export class BlockBlob extends BlockBlobClient {
       version: response.etag ?? null,
       contentRange: response.contentRange ?? null,
       contentLength: response.contentLength ?? null,
+      contentType: response.contentType ?? null,
       body: response.readableStreamBody,
     };
   }

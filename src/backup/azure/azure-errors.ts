@@ -4,15 +4,18 @@ import {
   type Answer,
   conflict,
   type Explanation,
+  forbidden,
   garbled,
   interrupted,
   locked,
   missing,
   noBucket,
+  otherProblem,
   overloaded,
   type Problem,
   refused,
   temporary,
+  unreadable,
   uploadGone,
   wrongClock,
   wrongCredentials,
@@ -20,15 +23,11 @@ import {
 import { RestError } from "./azure-client.ts";
 import { withoutCredentialsOf } from "./azure-redaction.ts";
 
-const unreadable = temporary(
-  ({ server, location }) =>
-    `the response of ${server} for ${location} broke off or cannot be read: try again`,
-);
-const notPermitted = refused(
+const notPermitted = forbidden(
   ({ location }) =>
     `access to ${location} is denied: grant the role Storage Blob Data Contributor, which can take several minutes to apply, or use a SAS for the container with the permissions rwdl`,
 );
-const leased = refused(
+const leased = forbidden(
   ({ location }) => `another program holds a lease on ${location}: release or break the lease`,
 );
 const wrongToken = wrongCredentials(
@@ -53,10 +52,10 @@ const PROBLEMS: ReadonlyMap<unknown, Problem> = new Map(
       ({ location }) => `${location} was replaced while it was read: try again`,
     ),
     Md5Mismatch: garbled,
-    BlobArchived: refused(
+    BlobArchived: forbidden(
       ({ location }) => `${location} is in the archive tier: rehydrate the blob first`,
     ),
-    BlobBeingRehydrated: refused(
+    BlobBeingRehydrated: forbidden(
       ({ location }) =>
         `${location} is still being rehydrated from the archive tier: wait, which can take 15 hours`,
     ),
@@ -90,8 +89,8 @@ const PROBLEMS: ReadonlyMap<unknown, Problem> = new Map(
   }),
 );
 
-/** The statuses whose usual meaning, a missing object or a taken key, needs a known error code. */
-const AMBIGUOUS_STATUSES: ReadonlySet<number> = new Set([404, 409, 412]);
+/** The statuses whose usual meaning, a taken key, needs a known error code. */
+const AMBIGUOUS_STATUSES: ReadonlySet<number> = new Set([409, 412]);
 
 export function explainAzureError(error: Error): Explanation {
   const response = error instanceof RestError ? (error.response ?? null) : null;
@@ -126,14 +125,9 @@ function authenticationProblem(detail: string): Problem {
   );
 }
 
-function problemOf({ status, code }: Answer): Problem | null {
-  const known = PROBLEMS.get(code);
-  if (known !== undefined || !AMBIGUOUS_STATUSES.has(status)) {
-    return known ?? null;
-  }
-  const what = code === null ? `status ${status}` : `${code} (${status})`;
-  const advice = status === 404 ? "; check the endpoint and the name of the account" : "";
-  return refused(
-    ({ server, location }) => `${server} refuses the request for ${location}: ${what}${advice}`,
+function problemOf(answer: Answer): Problem | null {
+  return (
+    PROBLEMS.get(answer.code) ??
+    (AMBIGUOUS_STATUSES.has(answer.status) ? otherProblem(answer) : null)
   );
 }

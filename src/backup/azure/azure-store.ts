@@ -38,9 +38,12 @@ export function openStore(settings: StoreSettings): BucketStore {
   };
 }
 
-async function listPage(container: ContainerClient, { prefix, token }: PageRequest): Promise<Page> {
+async function listPage(
+  container: ContainerClient,
+  { prefix, after, token }: PageRequest,
+): Promise<Page> {
   const pages = container
-    .listBlobsFlat({ prefix, includeMetadata: true })
+    .listBlobsFlat({ prefix, includeMetadata: true, ...(after === "" ? {} : { startFrom: after }) })
     .byPage(token === null ? {} : { continuationToken: token });
   const first = await pages.next();
   if (first.done === true) {

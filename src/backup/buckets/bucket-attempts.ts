@@ -14,11 +14,6 @@ export interface AttemptOptions {
   /** Tells the user why a command is waiting. */
   readonly note: (sentence: string) => void;
   readonly patienceMs: number;
-  /**
-   * Whether the server has been reached before. If not, and it cannot be reached now, its address
-   * is probably wrong, and the user should learn that at once.
-   */
-  readonly wasReached: () => boolean;
 }
 
 /** Counts the failures of one request, and decides whether it gets another attempt. */
@@ -44,7 +39,7 @@ export class Attempts {
 
   /** Waits until the next attempt is due. If there is to be none, this throws `error`. */
   async failed(error: unknown): Promise<void> {
-    const { signal, note, patienceMs, wasReached } = this.#options;
+    const { signal, note, patienceMs } = this.#options;
     if (!(error instanceof BucketFailure && error.diagnosis.problem.isTemporary)) {
       throw error;
     }
@@ -52,9 +47,7 @@ export class Attempts {
     if (failures === 1) {
       this.#firstFailureMs = performance.now();
     }
-    const isPatient =
-      (wasReached() || !error.diagnosis.isUnreached) &&
-      performance.now() - this.#firstFailureMs < patienceMs;
+    const isPatient = performance.now() - this.#firstFailureMs < patienceMs;
     if (failures >= ATTEMPTS_MIN && !isPatient) {
       throw error;
     }

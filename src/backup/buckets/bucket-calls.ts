@@ -14,7 +14,7 @@ export interface ObjectCalls {
   readonly store: BucketStore;
   readonly key: string;
   readonly location: string;
-  /** Makes one attempt. @throws BucketFailure for every error that is understood. */
+  /** Makes one attempt. @throws BackupError, which is a BucketFailure unless it is final. */
   readonly once: <T>(request: () => Promise<T>) => Promise<T>;
   /** Begins the attempts of a request. */
   readonly attempts: (stake: Stake) => Attempts;

@@ -1,17 +1,11 @@
-import type { BackupDestination } from "../backup-destination.ts";
-import { BackupError } from "../backup-error.ts";
+import type { BackupDestination, ListedObject, ListingOptions } from "../backup-destination.ts";
+import { BackupError, hasCode } from "../backup-error.ts";
 import { Attempts, PATIENCE_MS } from "./bucket-attempts.ts";
 import type { ObjectCalls, Stake } from "./bucket-calls.ts";
 import { downloadObject } from "./bucket-download.ts";
-import { asBucketFailure, BucketFailure } from "./bucket-failure.ts";
+import { asBucketFailure, type FailedRequest } from "./bucket-failure.ts";
 import { BucketNetwork } from "./bucket-network.ts";
-import type {
-  BucketStore,
-  ListedObject,
-  Page,
-  PageRequest,
-  StoreSettings,
-} from "./bucket-store.ts";
+import type { BucketStore, Page, PageRequest, StoreSettings } from "./bucket-store.ts";
 import { uploadObject } from "./bucket-upload.ts";
 
 export interface BucketOptions extends Omit<StoreSettings, "agents"> {
@@ -35,7 +29,6 @@ export class BucketDestination implements BackupDestination, Disposable {
   readonly #store: BucketStore;
   readonly #closed = new AbortController();
   readonly #signal: AbortSignal;
-  #wasReached = false;
 
   /** @throws BackupError if a setting is wrong. */
   constructor(
@@ -56,11 +49,30 @@ export class BucketDestination implements BackupDestination, Disposable {
   }
 
   write(key: string, pieces: AsyncIterable<Uint8Array>): Promise<void> {
-    return uploadObject(this.#callsFor(key), pieces);
+    return uploadObject(this.#callsFor(key, { isConditional: true }), pieces);
   }
 
   read(key: string): AsyncGenerator<Uint8Array, void, void> {
     return downloadObject(this.#callsFor(key));
+  }
+
+  async *listing(
+    prefix: string,
+    { after = "", wantsCold = false }: ListingOptions = {},
+  ): AsyncGenerator<ListedObject, void, void> {
+    const { once, attempts, location } = this.#callsFor(prefix);
+    const tokens = new Set<string>();
+    let token: string | null = null;
+    do {
+      const request: PageRequest = { prefix, after: after < prefix ? "" : after, token, wantsCold };
+      const page: Page = await attempts("cheap").run(() => once(() => this.#store.list(request)));
+      token = page.next;
+      if (token !== null && tokens.size === tokens.add(token).size) {
+        const message = `${this.#store.server} repeats a page of the listing of ${location}: see its log`;
+        throw new BackupError("UNAVAILABLE", message);
+      }
+      yield* page.objects.filter(({ key }) => key > after);
+    } while (token !== null);
   }
 
   async list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]> {
@@ -96,7 +108,7 @@ export class BucketDestination implements BackupDestination, Disposable {
     try {
       await attempts("cheap").run(() => once(() => this.#store.delete(key)));
     } catch (error) {
-      if (!(error instanceof BackupError && error.code === "MISSING")) {
+      if (!hasCode(error, "MISSING")) {
         throw error;
       }
     }
@@ -113,33 +125,26 @@ export class BucketDestination implements BackupDestination, Disposable {
     wantsCold: boolean,
     visit: (object: ListedObject) => void,
   ): Promise<void> {
-    const { once, attempts, location } = this.#callsFor(prefix);
-    const tokens = new Set<string>();
-    let token: string | null = null;
-    do {
-      const request: PageRequest = { prefix, token, wantsCold };
-      const page: Page = await attempts("cheap").run(() => once(() => this.#store.list(request)));
-      page.objects.forEach(visit);
-      token = page.next;
-      if (token !== null && tokens.size === tokens.add(token).size) {
-        const message = `${this.#store.server} repeats a page of the listing of ${location}: see its log`;
-        throw new BackupError("UNAVAILABLE", message);
-      }
-    } while (token !== null);
+    for await (const object of this.listing(prefix, { wantsCold })) {
+      visit(object);
+    }
   }
 
-  #callsFor(key: string): ObjectCalls {
+  #callsFor(key: string, { isConditional = false } = {}): ObjectCalls {
     const location = this.locationOf(key);
     return {
       store: this.#store,
       key,
       location,
-      once: (request) => this.#once(location, request),
+      once: (request) => this.#once({ location, isConditional }, request),
       attempts: (stake) => this.#attempts(stake),
     };
   }
 
-  async #once<T>(location: string, request: () => Promise<T>): Promise<T> {
+  async #once<T>(
+    { location, isConditional }: Pick<FailedRequest, "location" | "isConditional">,
+    request: () => Promise<T>,
+  ): Promise<T> {
     const store = this.#store;
     const { requests } = this.#network;
     // An interrupted upload would otherwise look its object up, and keep the process alive.
@@ -147,11 +152,10 @@ export class BucketDestination implements BackupDestination, Disposable {
       throw new BackupError("UNAVAILABLE", `the request for ${location} was given up`);
     }
     try {
-      const result = await request();
-      this.#wasReached = true;
-      return result;
+      return await request();
     } catch (error) {
-      const failure = asBucketFailure(error, {
+      throw asBucketFailure(error, {
+        isConditional,
         server: store.server,
         name: store.name,
         location,
@@ -159,8 +163,6 @@ export class BucketDestination implements BackupDestination, Disposable {
         // A failure without a request, such as a missing key file, is not the fault of a proxy.
         proxy: this.#network.requests === requests ? null : this.#network.lastProxy,
       });
-      this.#wasReached ||= failure instanceof BucketFailure && failure.diagnosis.answer !== null;
-      throw failure;
     }
   }
 
@@ -171,7 +173,6 @@ export class BucketDestination implements BackupDestination, Disposable {
       signal: this.#signal,
       note: (sentence) => note?.(sentence),
       patienceMs: isPatient ? patienceMs : 0,
-      wasReached: () => this.#wasReached,
     });
   }
 }

@@ -1,6 +1,6 @@
-import { BackupError } from "../backup-error.ts";
+import { BackupError, hasCode } from "../backup-error.ts";
 import type { ObjectCalls } from "./bucket-calls.ts";
-import { ProblemError, temporary } from "./bucket-problems.ts";
+import { ProblemError, temporary, unreadable } from "./bucket-problems.ts";
 import type { Download } from "./bucket-store.ts";
 
 interface Position {
@@ -17,8 +17,9 @@ interface Position {
  */
 export async function* downloadObject(calls: ObjectCalls): AsyncGenerator<Uint8Array, void, void> {
   const { store, key, once } = calls;
-  let download = await calls.attempts("cheap").run(() => once(() => store.download(key, 0)));
-  const first = positionOf(download);
+  const opened = await calls.attempts("cheap").run(() => open(calls));
+  const { first } = opened;
+  let { download } = opened;
   const attempts = calls.attempts("costly");
   let offset = 0;
   for (;;) {
@@ -39,6 +40,40 @@ export async function* downloadObject(calls: ObjectCalls): AsyncGenerator<Uint8A
   }
 }
 
+/**
+ * Begins a download. A proxy that has lost its server may still report success, with a part of the
+ * object, with nothing or with a page of its own. The caller would take that for a damaged backup,
+ * and restore an older one. So the size is looked up, unless the response leaves no doubt about it.
+ */
+async function open({
+  store,
+  key,
+  once,
+}: ObjectCalls): Promise<{ readonly download: Download; readonly first: Position }> {
+  const download = await once(() => store.download(key, 0));
+  const first = positionOf(download);
+  if (first.version !== null && (first.size ?? 0) > 0) {
+    return { download, first };
+  }
+  try {
+    // The object has just been sent, so a lookup that does not find it is not believed either.
+    const found = await once(() => store.find(key)).catch((error: unknown) => {
+      if (hasCode(error, "MISSING")) {
+        return null;
+      }
+      throw error;
+    });
+    const isWebPage = first.version === null && /^text\/html/i.test(download.contentType ?? "");
+    if (found === null || isWebPage || differ(found.bytes, first.size)) {
+      await once(() => Promise.reject(new ProblemError(unreadable)));
+    }
+    return { download, first: { ...first, size: first.size ?? found?.bytes ?? null } };
+  } catch (error) {
+    download.body.destroy();
+    throw error;
+  }
+}
+
 /** Yields the bytes of one response from `offset` on, and throws if it ends before the object. */
 async function* remainder(
   { once, location }: ObjectCalls,
@@ -46,7 +81,7 @@ async function* remainder(
   { first, offset }: { readonly first: Position; readonly offset: number },
 ): AsyncGenerator<Uint8Array, void, void> {
   const { start, size, version } = positionOf(download);
-  const pieces = download.body[Symbol.asyncIterator]();
+  const pieces: AsyncIterator<Uint8Array> = download.body[Symbol.asyncIterator]();
   let at = start;
   const next = async (): Promise<Uint8Array | null> => {
     const step = await pieces.next();

@@ -3,8 +3,10 @@ import { BackupError } from "../backup-error.ts";
 import {
   type Answer,
   type BucketRequest,
+  conflict,
   type Explanation,
   missing,
+  otherProblem,
   type Problem,
   problemByStatus,
   ProblemError,
@@ -24,15 +26,12 @@ const CAUSES_MAX = 8;
 /** The error code for a connection that took too long to open, or that a proxy could not open. */
 export const NOT_CONNECTED = "ERR_NOT_CONNECTED";
 const NO_ADDRESS_CODES: ReadonlySet<unknown> = new Set(["ENOTFOUND", "EAI_AGAIN"]);
-const UNREACHED_CODES: ReadonlySet<unknown> = new Set([
-  ...NO_ADDRESS_CODES,
+const NO_ANSWER_CODES: ReadonlySet<unknown> = new Set([
+  NOT_CONNECTED,
   "EADDRNOTAVAIL",
   "ECONNREFUSED",
   "EHOSTUNREACH",
   "ENETUNREACH",
-  NOT_CONNECTED,
-]);
-const BROKEN_CODES: ReadonlySet<unknown> = new Set([
   "ECONNABORTED",
   "ECONNRESET",
   "EPIPE",
@@ -47,8 +46,6 @@ const PROTOCOL_CODE = /^(?:EPROTO|ERR_SSL_|HPE_)/;
 interface Diagnosis {
   readonly problem: Problem;
   readonly answer: Answer | null;
-  /** True if no connection could be opened. */
-  readonly isUnreached: boolean;
 }
 
 /** A request to a bucket has failed, for a known reason. */
@@ -65,11 +62,13 @@ export interface FailedRequest extends BucketRequest {
   readonly explain: (error: Error) => Explanation;
   /** Describes the proxy through which the request went, or is null. */
   readonly proxy: string | null;
+  /** True for an upload. Other requests have no condition, so they cannot have a conflict. */
+  readonly isConditional: boolean;
 }
 
 /**
  * Converts the error of a request to a BackupError with advice for the user. An error that is not
- * understood is returned as it is.
+ * understood counts as temporary.
  */
 export function asBucketFailure(error: unknown, request: FailedRequest): unknown {
   if (!(error instanceof Error) || error instanceof BucketFailure) {
@@ -85,20 +84,25 @@ export function asBucketFailure(error: unknown, request: FailedRequest): unknown
   // A response that breaks off has a status too, which says nothing about the failure.
   const answer = own === undefined && network === null ? explained.answer : null;
   const known = answer === null ? null : explained.problem;
-  const problem =
+  const found =
     own?.problem ??
     network ??
     explained.problem ??
-    (answer === null ? null : problemByStatus(answer));
-  if (problem === null) {
-    return error;
-  }
-  const isUnreached = own === undefined && chain.some((one) => UNREACHED_CODES.has(errorCode(one)));
+    (answer === null ? unexplained(error) : problemByStatus(answer));
+  const isFalseConflict = found === conflict && !request.isConditional && answer?.status === 412;
+  const problem = isFalseConflict ? otherProblem(answer) : found;
   // An error code that the provider knows shows that the request got through the proxy.
   const proxy = request.proxy === null || known !== null ? "" : `; ${request.proxy}`;
   const text = `${problem.text(request)}${problem === missing ? "" : `${quoted(answer)}${proxy}`}`;
   // The cause is left out, because the errors of libraries hold the request with its credentials.
-  return new BucketFailure({ problem, answer, isUnreached }, withoutSecrets(text));
+  return new BucketFailure({ problem, answer }, withoutSecrets(text));
+}
+
+function unexplained(error: Error): Problem {
+  const why = errorText(error).slice(0, REASON_LENGTH_MAX);
+  return temporary(
+    ({ server, location }) => `the request to ${server} for ${location} has failed: ${why}`,
+  );
 }
 
 function causesOf(error: Error): readonly Error[] {
@@ -118,7 +122,7 @@ function networkProblem(chain: readonly Error[]): Problem | null {
       const why = typeof host === "string" ? `DNS has no address for ${host}` : errorText(error);
       return temporary(({ server }) => `${server} is not found: ${why}`);
     }
-    if (UNREACHED_CODES.has(code) || BROKEN_CODES.has(code) || error.name === "TimeoutError") {
+    if (NO_ANSWER_CODES.has(code) || error.name === "TimeoutError") {
       return temporary(({ server }) => `${server} does not answer: ${errorText(error)}`);
     }
     if (typeof code === "string" && CERTIFICATE_CODE.test(code)) {
@@ -128,7 +132,8 @@ function networkProblem(chain: readonly Error[]): Problem | null {
       );
     }
     if (typeof code === "string" && PROTOCOL_CODE.test(code)) {
-      return refused(
+      // A response that is damaged on its way has the same codes.
+      return temporary(
         ({ server }) =>
           `${server} does not speak the protocol of its URL: check http or https, and the port`,
       );

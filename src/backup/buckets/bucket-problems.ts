@@ -1,5 +1,7 @@
 /** The things that can go wrong with a bucket, in words that fit every provider. */
+import { MIB } from "../../utils/byte-units.ts";
 import type { BackupErrorCode } from "../backup-error.ts";
+import { PART_BYTES } from "./part-size.ts";
 
 /** The names that a message about a request needs. */
 export interface BucketRequest {
@@ -50,6 +52,14 @@ export function refused(text: Problem["text"]): Problem {
   return { code: "REFUSED", isTemporary: false, text };
 }
 
+/**
+ * The provider itself has said that this operation is not allowed on this object. Checks are
+ * skipped after that, so it must never be concluded from an HTTP status alone.
+ */
+export function forbidden(text: Problem["text"]): Problem {
+  return { code: "DENIED", isTemporary: false, text };
+}
+
 /** The request is retried. */
 export function temporary(text: Problem["text"]): Problem {
   return { code: "UNAVAILABLE", isTemporary: true, text };
@@ -71,15 +81,13 @@ export function noCredentials(advice: string): Problem {
 
 /** The source gives no credentials. That is retried, because a new pod may get them only later. */
 export function sourceFailed(source: string, why: string): Problem {
-  return {
-    code: "REFUSED",
-    isTemporary: true,
-    text: ({ location }) => `there are no credentials for ${location} at ${source}: ${why}`,
-  };
+  return temporary(
+    ({ location }) => `there are no credentials for ${location} at ${source}: ${why}`,
+  );
 }
 
 export function locked(protection: string, end = "its retention period ends"): Problem {
-  return refused(({ location }) => `${location} is protected by ${protection} until ${end}`);
+  return forbidden(({ location }) => `${location} is protected by ${protection} until ${end}`);
 }
 
 export const missing: Problem = {
@@ -92,7 +100,7 @@ export const noBucket: Problem = refused(
   ({ name, server }) => `${name} does not exist at ${server}: create it`,
 );
 
-export const denied: Problem = refused(
+export const denied: Problem = forbidden(
   ({ location }) => `access to ${location} is denied: grant these credentials permission for it`,
 );
 
@@ -126,7 +134,7 @@ export const uploadGone: Problem = interrupted(
 );
 
 /** A successful response lacks what every real server sends, so it may come from a proxy. */
-export const unconfirmed: Problem = interrupted(
+export const unconfirmed: Problem = temporary(
   ({ location }) =>
     `the upload of ${location} was acknowledged, but the server does not have it: try again`,
 );
@@ -136,16 +144,25 @@ export const garbled: Problem = temporary(
   ({ location }) => `a part of ${location} was damaged on its way to the server: try again`,
 );
 
-/** Classifies a response whose error code is unknown, such as a proxy's or that to a HEAD. */
-export function problemByStatus({ status, code }: Answer): Problem {
-  const what = code === null ? `status ${status}` : `${code} (${status})`;
+/** A response is empty, cut off or not in the provider's format, so a proxy may have sent it. */
+export const unreadable: Problem = temporary(
+  ({ server, location }) =>
+    `the response of ${server} for ${location} broke off or cannot be read: try again, and check the endpoint`,
+);
+
+const tooLarge: Problem = refused(
+  ({ server, location }) =>
+    `${server}, or a gateway in front of it, refuses the upload of ${location} as too large (status 413): allow request bodies of ${PART_BYTES / MIB + 1} MiB there, as with proxy-body-size in ingress-nginx`,
+);
+
+/** Classifies a response whose error code is unknown, or that has none, such as a proxy's. */
+export function problemByStatus(answer: Answer): Problem {
+  const { status } = answer;
   switch (status) {
     case 401:
       return wrongCredentials("they may have expired or been revoked");
     case 403:
-      return denied;
-    case 404:
-      return missing;
+      return refused(denied.text);
     case 407:
       return refused(() => "the proxy asks for a login: put its user and password into its URL");
     case 408:
@@ -153,21 +170,33 @@ export function problemByStatus({ status, code }: Answer): Problem {
     case 409:
     case 412:
       return conflict;
+    case 413:
+      return tooLarge;
     case 429:
     case 503:
       return overloaded;
     case 507:
       return full;
-    default: {
-      const hint = status === 500 ? "; its storage may be full" : "";
-      return status >= 500 && status !== 501
-        ? temporary(
-            ({ server, location }) =>
-              `${server} failed with ${what} for ${location}: see its log${hint}`,
-          )
-        : refused(
-            ({ server, location }) => `${server} refuses the request for ${location}: ${what}`,
-          );
-    }
+    default:
+      return otherProblem(answer);
   }
+}
+
+/**
+ * Describes a response that has no known meaning. It is final only if it has an error code of the
+ * provider. A gateway whose server is restarting may send any status, even 404.
+ */
+export function otherProblem({ status, code }: Answer): Problem {
+  const what = code === null ? `status ${status}` : `${code} (${status})`;
+  if (code !== null && ((status >= 400 && status < 500) || status === 501)) {
+    const advice = status === 404 ? "; check the endpoint and the location" : "";
+    return refused(
+      ({ server, location }) => `${server} refuses the request for ${location}: ${what}${advice}`,
+    );
+  }
+  const advice = status < 500 ? "check the endpoint" : "see its log";
+  const hint = status === 500 ? "; its storage may be full" : "";
+  return temporary(
+    ({ server, location }) => `${server} failed with ${what} for ${location}: ${advice}${hint}`,
+  );
 }

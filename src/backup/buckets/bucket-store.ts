@@ -1,4 +1,6 @@
 import type { Agent } from "node:http";
+import type { Readable } from "node:stream";
+import type { ListedObject } from "../backup-destination.ts";
 import type { Explanation } from "./bucket-problems.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -20,6 +22,7 @@ export interface BucketStore extends Partial<Disposable> {
   find(key: string): Promise<StoredObject>;
   /** Begins to download an object, and asks the server to leave out the first `offset` bytes. */
   download(key: string, offset: number): Promise<Download>;
+  /** Fetches one page. It throws unless the response is a complete page of a listing. */
   list(request: PageRequest): Promise<Page>;
   delete(key: string): Promise<void>;
   /** Prepares an upload without sending a request. The object gets `writeId` as metadata. */
@@ -41,12 +44,15 @@ export interface Download {
   readonly contentRange: string | null;
   /** The response's header Content-Length. */
   readonly contentLength: number | null;
-  /** The stored bytes. Ending the iteration must close the response. */
-  readonly body: AsyncIterable<Uint8Array>;
+  /** The response's header Content-Type. */
+  readonly contentType: string | null;
+  readonly body: Readable;
 }
 
 export interface PageRequest {
   readonly prefix: string;
+  /** The server may leave out the keys up to this one. It is empty if all keys are wanted. */
+  readonly after: string;
   /** The `next` of the page before, or null for the first page. */
   readonly token: string | null;
   /** False if the caller ignores `isCold`, so that no further request needs to determine it. */
@@ -57,14 +63,6 @@ export interface Page {
   readonly objects: readonly ListedObject[];
   /** Null on the last page. An earlier page may be empty. */
   readonly next: string | null;
-}
-
-export interface ListedObject {
-  readonly key: string;
-  /** When the object was stored, in Unix milliseconds by the server's clock. */
-  readonly storedMs: number | null;
-  /** True if the object cannot be read now, because it is in an archive storage class. */
-  readonly isCold: boolean;
 }
 
 /** All parts of an object but the last have 16 MiB. Only an empty object has an empty part. */

@@ -1,13 +1,11 @@
 import { randomUUID } from "node:crypto";
-import { GIB, MIB } from "../../utils/byte-units.ts";
-import { BackupError } from "../backup-error.ts";
+import { GIB } from "../../utils/byte-units.ts";
+import { BackupError, hasCode } from "../backup-error.ts";
 import type { ObjectCalls } from "./bucket-calls.ts";
 import { BucketFailure } from "./bucket-failure.ts";
 import { conflict, missing, uploadGone } from "./bucket-problems.ts";
 import type { Part, StoredObject, Upload } from "./bucket-store.ts";
-
-/** The size of the parts of an upload. One part at a time is held in memory. */
-export const PART_BYTES: number = 16 * MIB;
+import { PART_BYTES } from "./part-size.ts";
 
 interface Writing extends ObjectCalls {
   readonly upload: Upload;
@@ -102,8 +100,7 @@ async function findIfAllowed(calls: ObjectCalls): Promise<StoredObject | null> {
   try {
     return await find(calls);
   } catch (error) {
-    const { answer = null, problem } = error instanceof BucketFailure ? error.diagnosis : {};
-    if (answer !== null && problem?.isTemporary === false) {
+    if (hasCode(error, "DENIED")) {
       return null;
     }
     throw error;

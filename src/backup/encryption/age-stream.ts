@@ -100,7 +100,7 @@ function decrypterFor(name: string, key: DecryptionKey): Decrypter {
   decrypter.addIdentity({
     unwrapFileKey: (stanzas: readonly Stanza[]) => {
       throw new BackupError(
-        "REFUSED",
+        "NO_KEY",
         stanzas.some(({ args }) => args[0] === "scrypt")
           ? `${name} is encrypted with a passphrase, which is not supported: decrypt it with age --decrypt, and pass the result through a pipe`
           : `${name} is encrypted, and no key in ${key.from} can decrypt it: add the key that was in use when the file was written`,

@@ -130,7 +130,7 @@ export class BackupEncryption {
   /**
    * Returns the plaintext of a file. A file that is not encrypted passes unchanged.
    *
-   * @throws BackupError REFUSED if the key is missing or wrong, or DAMAGED.
+   * @throws BackupError NO_KEY if the key is missing or wrong, or DAMAGED.
    */
   async *decrypt(
     name: string,
@@ -143,7 +143,7 @@ export class BackupEncryption {
     }
     if (isArmored(file.start)) {
       throw new BackupError(
-        "REFUSED",
+        "NO_KEY",
         `${name} was encrypted with age --armor, which is not supported: decrypt it with age --decrypt, and pass the result through a pipe`,
       );
     }
@@ -160,7 +160,7 @@ export class BackupEncryption {
     const { keyPath } = this.#settings;
     const keys = await this.#keys();
     if (keyPath === null || keys === null) {
-      throw new BackupError("REFUSED", `${name} is encrypted: give its key with ${KEY_OPTION}`);
+      throw new BackupError("NO_KEY", `${name} is encrypted: give its key with ${KEY_OPTION}`);
     }
     return { kind: "identities", identities: keys.identities, from: keyPath };
   }

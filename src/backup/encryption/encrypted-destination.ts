@@ -1,18 +1,17 @@
 import { readStart } from "../../utils/peek.ts";
-import type { BackupDestination } from "../backup-destination.ts";
-import { BackupError } from "../backup-error.ts";
+import type { BackupDestination, ListedObject, ListingOptions } from "../backup-destination.ts";
+import { BackupError, type BackupErrorCode, hasCode } from "../backup-error.ts";
+import { parseClaim } from "../cluster-claims.ts";
 import { compactTime } from "../snapshot-names.ts";
 import { AGE_START_BYTES, isEncrypted } from "./age-format.ts";
 import { type BackupEncryption, KEY_OPTION } from "./backup-encryption.ts";
 
+const SNAPSHOT_NAME = /^(\d{8}T\d{6})Z[^/]*\.snapshot$/;
 /**
  * The patterns for the names of snapshots and of change files. The capture group is a timestamp
  * that sorts by time.
  */
-const BACKUP_NAMES = [
-  /^(\d{8}T\d{6})Z[^/]*\.snapshot$/,
-  /^changes\/.*(\d{8}T\d{6}\.\d{3})Z[^/]*\.changes$/,
-];
+const BACKUP_NAMES = [SNAPSHOT_NAME, /^changes\/.*(\d{8}T\d{6}\.\d{3})Z[^/]*\.changes$/];
 
 /**
  * Encrypts what is written to another destination, and decrypts what is read from it. It is also
@@ -51,7 +50,13 @@ export class EncryptedDestination implements BackupDestination, Disposable {
   }
 
   async checkEncryption(): Promise<boolean> {
-    await this.#encryption.requireRecipients();
+    try {
+      await this.#encryption.requireRecipients();
+    } catch (error) {
+      throw hasCode(error, "REFUSED")
+        ? new BackupError("NO_KEY", error.message, { cause: error })
+        : error;
+    }
     return await this.#checkFolder();
   }
 
@@ -73,6 +78,10 @@ export class EncryptedDestination implements BackupDestination, Disposable {
 
   read(key: string): AsyncIterable<Uint8Array> {
     return this.#encryption.decrypt(this.locationOf(key), this.#stored.read(key));
+  }
+
+  async *listing(prefix: string, options?: ListingOptions): AsyncIterable<ListedObject> {
+    yield* this.#stored.listing?.(prefix, options) ?? [];
   }
 
   list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]> {
@@ -103,54 +112,94 @@ export class EncryptedDestination implements BackupDestination, Disposable {
     if (folder === null) {
       return true;
     }
-    const keys = await ifReadable(this.list(folder));
-    const names = (keys ?? []).map((key) => key.slice(folder.length));
-    let isCertain = keys !== null;
-    for (const newest of BACKUP_NAMES.flatMap((pattern) => newestOf(names, pattern))) {
-      const key = `${folder}${newest}`;
-      const start = await ifReadable(readStart(this.#stored.read(key), AGE_START_BYTES));
-      isCertain &&= start !== null;
-      if (start !== null && isEncrypted(start)) {
-        throw new BackupError(
-          "REFUSED",
-          `${this.locationOf(key)} is encrypted, so no plaintext is added to its folder: give ${KEY_OPTION}, or use another folder for unencrypted backups`,
-        );
-      }
+    const found = await unless(["DENIED"], backupsIn(this.listing(folder), folder));
+    if (found === null) {
+      return false;
+    }
+    const { newest, snapshots, claim } = found;
+    const isCertain = await this.#requirePlaintext(newest);
+    // One plaintext backup that has slipped into an encrypted folder must not admit all later ones.
+    if (claim !== null && !(isCertain && (await this.#requirePlaintext(snapshots.toReversed())))) {
+      throw noPlaintext(`${this.locationOf(claim)} marks encrypted backups`);
     }
     if (isCertain) {
       this.#uncheckedFolder = null;
     }
     return isCertain;
   }
+
+  /** Throws if one of the files is encrypted. Returns false if one of them cannot be read. */
+  async #requirePlaintext(keys: readonly string[]): Promise<boolean> {
+    let isCertain = true;
+    for (const key of keys) {
+      const reading = readStart(this.#stored.read(key), AGE_START_BYTES);
+      const start = await unless(["DENIED", "MISSING"], reading);
+      isCertain &&= start !== null;
+      if (start !== null && isEncrypted(start)) {
+        throw noPlaintext(`${this.locationOf(key)} is encrypted`);
+      }
+    }
+    return isCertain;
+  }
 }
 
-/**
- * Returns a list with the newest of the file names that match `pattern`, judged by the timestamp in
- * the pattern's capture group. If that time is in the future, the newest name from the past is
- * returned too, because a file from a wrong clock must not hide that encryption began after it.
- */
-function newestOf(names: readonly string[], pattern: RegExp): readonly string[] {
-  const sorted = names
-    .flatMap((name) => {
-      const time = pattern.exec(name)?.[1];
-      return time === undefined ? [] : [{ name, time }];
-    })
-    .sort((a, b) => Number(a.time > b.time) - Number(a.time < b.time));
+function noPlaintext(why: string): BackupError {
+  return new BackupError(
+    "NO_KEY",
+    `${why}, so no plaintext is added to its folder: give ${KEY_OPTION}, or use another folder for unencrypted backups`,
+  );
+}
+
+interface Backups {
+  /**
+   * The keys of the newest snapshot and the newest change file. If the time of such a file is in
+   * the future, the newest from the past is included too, because a file from a wrong clock must
+   * not hide that encryption began after it.
+   */
+  readonly newest: readonly string[];
+  /** The keys of all snapshots, with the oldest first. */
+  readonly snapshots: readonly string[];
+  /** The key of a claim. Only encrypted backups are claimed. */
+  readonly claim: string | null;
+}
+
+async function backupsIn(listing: AsyncIterable<ListedObject>, folder: string): Promise<Backups> {
   const now = compactTime(Date.now() + 1000);
-  const newest = new Set([sorted.at(-1), sorted.findLast(({ time }) => time < now)]);
-  return [...newest].flatMap((found) => found?.name ?? []);
+  const newest = new Map<string, { readonly key: string; readonly time: string }>();
+  const snapshots: string[] = [];
+  let claim: string | null = null;
+  for await (const { key } of listing) {
+    const name = key.slice(folder.length);
+    for (const [kind, pattern] of BACKUP_NAMES.entries()) {
+      const time = pattern.exec(name)?.[1];
+      if (time !== undefined) {
+        const group = `${kind} ${time < now ? "past" : "future"}`;
+        if (time >= (newest.get(group)?.time ?? "")) {
+          newest.set(group, { key, time });
+        }
+      }
+    }
+    if (SNAPSHOT_NAME.test(name)) {
+      snapshots.push(key);
+    } else if (parseClaim(name).length > 0) {
+      claim = key;
+    }
+  }
+  return { newest: [...newest.values()].map(({ key }) => key), snapshots: snapshots.sort(), claim };
 }
 
 /**
- * Awaits a read of earlier backups, and returns null if it is denied or the object is missing. Such
- * reads only check whether a folder holds encrypted backups, and an account that may write but not
- * read must still be able to save unencrypted backups.
+ * Awaits a read of earlier backups, and returns null if it fails with one of the codes. An account
+ * that may write but not read must still be able to save unencrypted backups.
  */
-async function ifReadable<T>(reading: Promise<T>): Promise<T | null> {
+async function unless<T>(
+  codes: readonly BackupErrorCode[],
+  reading: Promise<T>,
+): Promise<T | null> {
   try {
     return await reading;
   } catch (error) {
-    if (error instanceof BackupError && (error.code === "REFUSED" || error.code === "MISSING")) {
+    if (hasCode(error, ...codes)) {
       return null;
     }
     throw error;

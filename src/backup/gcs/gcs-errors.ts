@@ -1,9 +1,10 @@
-import { listAt, parseJson, textAt } from "../../utils/json.ts";
+import { isRecord, listAt, parseJson, textAt, valueAt } from "../../utils/json.ts";
 import {
   type Answer,
   conflict,
   denied,
   type Explanation,
+  forbidden,
   garbled,
   interrupted,
   locked,
@@ -38,7 +39,7 @@ const garbledSession = interrupted(
 );
 
 interface Rule {
-  readonly reason: RegExp;
+  readonly reason?: RegExp;
   /** Google often sends a general reason such as `forbidden`, and then only the message tells. */
   readonly message?: RegExp;
   readonly problem: Problem;
@@ -75,14 +76,14 @@ const RULES: readonly Rule[] = [
   {
     reason: /^cloudKms/,
     message: /\bCloud KMS\b/,
-    problem: refused(
+    problem: forbidden(
       ({ location }) =>
         `the KMS key for ${location} cannot be used: enable the key, and grant the project's Cloud Storage service agent the role roles/cloudkms.cryptoKeyEncrypterDecrypter for it`,
     ),
   },
   {
     reason: /^resourceIsEncryptedWithCustomerEncryptionKey$/,
-    problem: refused(
+    problem: forbidden(
       ({ location }) =>
         `${location} is encrypted with a customer-supplied key, which is not supported: copy it to an object without such a key`,
     ),
@@ -90,7 +91,7 @@ const RULES: readonly Rule[] = [
   {
     reason: /^ACCESS_TOKEN_SCOPE_INSUFFICIENT$/,
     message: /^Provided scope\(s\) are not|insufficient authentication scopes|^Insufficient Perm/,
-    problem: refused(
+    problem: forbidden(
       ({ location }) =>
         `the access scopes of the token do not allow this request for ${location}: it is probably the token of the node's account, so enable workload identity for the node pool, or use a key`,
     ),
@@ -112,6 +113,14 @@ const RULES: readonly Rule[] = [
         `an organization policy forbids the request for ${location}: make the bucket meet the constraint`,
     ),
   },
+  {
+    // Google sends this with the status and the reason of a taken key.
+    message: /\buniform bucket[ -]level access\b/i,
+    problem: refused(
+      ({ name }) =>
+        `${name} has fine-grained access control, which a federated token cannot use: enable uniform bucket-level access for it`,
+    ),
+  },
   { reason: /^conditionNotMet$/, problem: conflict },
   { reason: /^(?:forbidden|insufficientPermissions)$/, problem: denied },
 ];
@@ -125,7 +134,7 @@ export class GcsError extends Error {
   constructor(reply: HttpReply, request: SentRequest) {
     super(`the server responded with status ${reply.status}`);
     this.answer = answerOf(reply, request.secret);
-    this.problem = problemOf(this.answer, request);
+    this.problem = problemOf(this.answer, request, isFromGoogle(reply));
   }
 }
 
@@ -145,7 +154,16 @@ function answerOf({ status, text }: HttpReply, secret: string): Answer {
   };
 }
 
-function problemOf(answer: Answer, { subject, isTokenReused }: SentRequest): Problem | null {
+/** Whether an error has the form of the JSON API, or the words of Google's downloads. */
+function isFromGoogle({ text }: HttpReply): boolean {
+  return isRecord(valueAt(parseJson(text), "error")) || text.startsWith("No such object: ");
+}
+
+function problemOf(
+  answer: Answer,
+  { subject, isTokenReused }: SentRequest,
+  isGoogles: boolean,
+): Problem | null {
   const { status, code, message } = answer;
   if (status === 404 && message.startsWith("The specified bucket does not exist")) {
     return noBucket;
@@ -153,7 +171,7 @@ function problemOf(answer: Answer, { subject, isTokenReused }: SentRequest): Pro
   if (subject === "session" && SESSION_GONE.has(status)) {
     return uploadGone;
   }
-  if (status === 404) {
+  if (status === 404 && isGoogles) {
     return subject === "bucket" ? noBucket : missing;
   }
   if (status === 401) {
@@ -167,6 +185,6 @@ function problemOf(answer: Answer, { subject, isTokenReused }: SentRequest): Pro
     return overloaded;
   }
   const matches = (rule: Rule): boolean =>
-    rule.reason.test(code ?? "") || rule.message?.test(message) === true;
+    rule.reason?.test(code ?? "") === true || rule.message?.test(message) === true;
   return status >= 400 && status < 500 ? (RULES.find(matches)?.problem ?? null) : null;
 }

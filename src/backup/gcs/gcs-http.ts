@@ -7,7 +7,7 @@ import {
 } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { MIB } from "../../utils/byte-units.ts";
-import { ProblemError, refused } from "../buckets/bucket-problems.ts";
+import { ProblemError, temporary } from "../buckets/bucket-problems.ts";
 import type { BucketAgents } from "../buckets/bucket-store.ts";
 
 /** A page of 1,000 objects fits into this limit even if each has the longest possible name. */
@@ -88,7 +88,7 @@ export function isSuccess(status: number): boolean {
 /** Reports a successful response that Google would not send, such as the login page of a proxy. */
 export function unexpectedReply(fault: string): ProblemError {
   return new ProblemError(
-    refused(({ location }) => `the response for ${location} ${fault}: check the endpoint`),
+    temporary(({ location }) => `the response for ${location} ${fault}: check the endpoint`),
   );
 }
 

@@ -1,17 +1,17 @@
 import { GIB } from "../../utils/byte-units.ts";
 import { listAt, textAt } from "../../utils/json.ts";
+import type { ListedObject } from "../backup-destination.ts";
 import type {
   BucketStore,
   Download,
-  ListedObject,
   Page,
   PageRequest,
   StoredObject,
   StoreSettings,
 } from "../buckets/bucket-store.ts";
-import { PART_BYTES } from "../buckets/bucket-upload.ts";
+import { PART_BYTES } from "../buckets/part-size.ts";
 import { GcsApi } from "./gcs-api.ts";
-import { explainGcsError } from "./gcs-errors.ts";
+import { explainGcsError, GcsError } from "./gcs-errors.ts";
 import { unexpectedReply } from "./gcs-http.ts";
 import { GcsUpload, WRITE_ID } from "./gcs-upload.ts";
 
@@ -58,12 +58,20 @@ async function find(api: GcsApi, key: string): Promise<StoredObject> {
 }
 
 async function download(api: GcsApi, key: string, offset: number): Promise<Download> {
-  const { response } = await api.open("object", {
+  const request = {
     method: "GET",
     url: api.addresses.download(key),
     // Unless gzip is accepted, Google decompresses an object that has that Content-Encoding, and
     // ignores the range.
     headers: { "accept-encoding": "gzip", ...(offset === 0 ? {} : { range: `bytes=${offset}-` }) },
+  } as const;
+  const { response } = await api.open("object", request).catch(async (error: unknown) => {
+    // The errors of downloads are plain text, like a proxy's. Those of a lookup show their sender.
+    const isUnclear = error instanceof GcsError && error.problem === null;
+    if (isUnclear && [403, 404].includes(error.answer.status)) {
+      await find(api, key);
+    }
+    throw error;
   });
   const header = (name: string): string | null => response.headersDistinct[name]?.[0] ?? null;
   const encoding = header("content-encoding") ?? "identity";
@@ -76,15 +84,17 @@ async function download(api: GcsApi, key: string, offset: number): Promise<Downl
     version: header("x-goog-generation"),
     contentRange: header("content-range"),
     contentLength: length === null ? null : Number(length),
+    contentType: header("content-type"),
     body: response,
   };
 }
 
-async function listPage(api: GcsApi, { prefix, token }: PageRequest): Promise<Page> {
+async function listPage(api: GcsApi, { prefix, after, token }: PageRequest): Promise<Page> {
   const url = api.addresses.listing({
     prefix,
     maxResults: String(PAGE_OBJECTS_MAX),
     fields: "kind,nextPageToken,items(name,timeCreated)",
+    ...(after === "" ? {} : { startOffset: after }),
     ...(token === null ? {} : { pageToken: token }),
   });
   const page = await api.get("bucket", url);

@@ -1,8 +1,9 @@
-import { valueAt } from "../../utils/json.ts";
+import { textAt, valueAt } from "../../utils/json.ts";
 import {
   type Answer,
   denied,
   type Explanation,
+  forbidden,
   full,
   garbled,
   locked,
@@ -13,6 +14,7 @@ import {
   refused,
   sourceFailed,
   temporary,
+  unreadable,
   uploadGone,
   wrongClock,
   wrongCredentials,
@@ -21,7 +23,7 @@ import {
 const expired = wrongCredentials(
   "AWS_SESSION_TOKEN has expired or is not valid, so get new credentials",
 );
-const kmsRefusal = refused(
+const kmsRefusal = forbidden(
   ({ location }) =>
     `the KMS key for ${location} cannot be used: it must be enabled, and these credentials need kms:GenerateDataKey and kms:Decrypt for it`,
 );
@@ -30,10 +32,9 @@ const kmsRefusal = refused(
 const PROBLEMS: ReadonlyMap<unknown, Problem> = new Map(
   Object.entries({
     NoSuchKey: missing,
-    NotFound: missing,
     NoSuchBucket: noBucket,
     InvalidBucketName: refused(({ name }) => `${name} does not have a valid name`),
-    InvalidObjectState: refused(
+    InvalidObjectState: forbidden(
       ({ location }) =>
         `${location} is in an archive storage class such as Glacier: restore the object in S3 first`,
     ),
@@ -52,7 +53,6 @@ const PROBLEMS: ReadonlyMap<unknown, Problem> = new Map(
     RequestTimeTooSkewed: wrongClock,
     RequestExpired: wrongClock,
     AccessDenied: denied,
-    Forbidden: denied,
     NotImplemented: refused(({ server }) => `${server} lacks a function that is needed`),
     SlowDown: overloaded,
     ServiceUnavailable: overloaded,
@@ -65,10 +65,8 @@ const PROBLEMS: ReadonlyMap<unknown, Problem> = new Map(
   }),
 );
 
-/** The error codes and HTTP statuses that say that the bucket is in another region. */
+/** The error codes that say that the bucket is in another region. */
 const ELSEWHERE: ReadonlySet<unknown> = new Set([
-  301,
-  307,
   "PermanentRedirect",
   "TemporaryRedirect",
   "AuthorizationHeaderMalformed",
@@ -78,19 +76,21 @@ const ELSEWHERE: ReadonlySet<unknown> = new Set([
 /** What servers say when they refuse to delete or replace an object that is to be kept. */
 const LOCKED = /object lock|\bWORM\b|retention/i;
 
-/** What the client calls an error whose response has no code or no message. */
-const UNKNOWN = ["", "Error", "Unknown", "UnknownError"];
+/** What the client calls an error whose response has no message. */
+const NO_MESSAGE = ["", "Error", "Unknown", "UnknownError"];
 
 export function explainS3Error(error: Error): Explanation {
   const status = valueAt(error, "$metadata", "httpStatusCode");
   if (typeof status !== "number") {
     return { answer: null, problem: problemBefore(error) };
   }
-  const answer = {
-    status,
-    code: UNKNOWN.includes(error.name) ? null : error.name,
-    message: UNKNOWN.includes(error.message) ? "" : error.message,
-  };
+  if (status < 300) {
+    return { answer: null, problem: unreadable };
+  }
+  // Without a code in the response, the error's name and message are made up by the client.
+  const code = textAt(error, "Code") || null;
+  const message = code === null || NO_MESSAGE.includes(error.message) ? "" : error.message;
+  const answer = { status, code, message };
   return { answer, problem: problemOf(answer, error) };
 }
 
@@ -115,7 +115,7 @@ function problemOf({ status, code, message }: Answer, error: Error): Problem | n
   if (code === "AccessDenied" && /\bkms:[A-Z]/.test(message)) {
     return kmsRefusal;
   }
-  if (ELSEWHERE.has(code) || ELSEWHERE.has(status)) {
+  if (ELSEWHERE.has(code)) {
     return elsewhere(error);
   }
   return PROBLEMS.get(code) ?? (code?.startsWith("KMS.") === true ? kmsRefusal : null);

@@ -1,23 +1,20 @@
 import { getFips } from "node:crypto";
 import { Readable } from "node:stream";
+import { integerAt } from "../../utils/json.ts";
+import { missing, ProblemError, unreadable } from "../buckets/bucket-problems.ts";
 import { readSetting } from "../buckets/bucket-settings.ts";
-import type { BucketStore, Page, PageRequest, StoreSettings } from "../buckets/bucket-store.ts";
-import {
-  DeleteObjectCommand,
-  GetObjectCommand,
-  HeadObjectCommand,
-  ListObjectsV2Command,
-  S3Client,
-} from "./s3-client.ts";
+import type { BucketStore, StoredObject, StoreSettings } from "../buckets/bucket-store.ts";
+import { DeleteObjectCommand, GetObjectCommand, HeadObjectCommand, S3Client } from "./s3-client.ts";
 import { credentialsIn, prepareEnvironment, requireCredentials } from "./s3-credentials.ts";
 import { explainS3Error } from "./s3-errors.ts";
+import { listPage } from "./s3-listing.ts";
 import { S3Upload, WRITE_ID } from "./s3-upload.ts";
 
 const PARTS_MAX = 10_000;
 /** Every server accepts a signature whose time is wrong by less than this. */
 const CLOCK_ERROR_MS = 120_000;
-/** Objects of these storage classes can only be read while S3 keeps a restored copy of them. */
-const COLD_CLASSES: ReadonlySet<unknown> = new Set(["GLACIER", "DEEP_ARCHIVE"]);
+/** The statuses of a HEAD request that can have several causes. */
+const EXPLAINED_BY_GET: ReadonlySet<number> = new Set([301, 307, 400, 401, 403, 405, 501]);
 
 /**
  * Opens a bucket at AWS or on another S3 server. Credentials are found in the AWS SDK's usual ways.
@@ -34,10 +31,7 @@ export function openStore(settings: StoreSettings): BucketStore {
     partsMax: PARTS_MAX,
     // Without an endpoint too, because AWS's configuration file may name another server.
     mayIgnoreConditions: true,
-    async find(Key) {
-      const found = await client.send(new HeadObjectCommand({ Bucket, Key }));
-      return { bytes: found.ContentLength ?? null, writeId: found.Metadata?.[WRITE_ID] ?? null };
-    },
+    find: (Key) => find(client, { Bucket, Key }),
     async download(Key, offset) {
       const range = offset === 0 ? {} : { Range: `bytes=${offset}-` };
       const response = await client.send(new GetObjectCommand({ Bucket, Key, ...range }));
@@ -48,6 +42,7 @@ export function openStore(settings: StoreSettings): BucketStore {
         version: response.ETag ?? null,
         contentRange: response.ContentRange ?? null,
         contentLength: response.ContentLength ?? null,
+        contentType: response.ContentType ?? null,
         body: response.Body,
       };
     },
@@ -111,30 +106,30 @@ async function sendSigned<T>(client: S3Client, send: () => Promise<T>): Promise<
   }
 }
 
-async function listPage(
+/**
+ * The response to a HEAD request has no body that could explain a refusal, so a GET request is sent
+ * to learn whether the credentials, the region or only a permission is wrong.
+ */
+async function find(
   client: S3Client,
-  Bucket: string,
-  { prefix: Prefix, token, wantsCold }: PageRequest,
-): Promise<Page> {
-  const request = { Bucket, Prefix, ...(token === null ? {} : { ContinuationToken: token }) };
-  let page = await client.send(new ListObjectsV2Command(request));
-  if (wantsCold && page.Contents?.some((one) => COLD_CLASSES.has(one.StorageClass)) === true) {
-    // Not every S3 server knows the `RestoreStatus` attribute, so it is only requested if some
-    // objects are in cold storage.
-    page = await client.send(
-      new ListObjectsV2Command({ ...request, OptionalObjectAttributes: ["RestoreStatus"] }),
-    );
+  object: { readonly Bucket: string; readonly Key: string },
+): Promise<StoredObject> {
+  const found = await client.send(new HeadObjectCommand(object)).catch(async (error: unknown) => {
+    const status = integerAt(error, "$metadata", "httpStatusCode");
+    if (status === 404) {
+      throw new ProblemError(missing);
+    }
+    if (status === null || !EXPLAINED_BY_GET.has(status)) {
+      throw error;
+    }
+    const response = await client.send(new GetObjectCommand(object));
+    if (response.Body instanceof Readable) {
+      response.Body.destroy();
+    }
+    return response;
+  });
+  if (found.ETag === undefined && found.LastModified === undefined && !found.ContentLength) {
+    throw new ProblemError(unreadable);
   }
-  return {
-    objects: (page.Contents ?? []).flatMap(({ Key, LastModified, StorageClass, RestoreStatus }) =>
-      Key === undefined
-        ? []
-        : {
-            key: Key,
-            storedMs: LastModified?.getTime() ?? null,
-            isCold: COLD_CLASSES.has(StorageClass) && RestoreStatus?.IsRestoreInProgress !== false,
-          },
-    ),
-    next: page.NextContinuationToken || null,
-  };
+  return { bytes: found.ContentLength ?? null, writeId: found.Metadata?.[WRITE_ID] ?? null };
 }

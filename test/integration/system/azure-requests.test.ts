@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { joinPieces } from "../../../src/backup/backup-destination.ts";
-import { PART_BYTES } from "../../../src/backup/buckets/bucket-upload.ts";
+import { PART_BYTES } from "../../../src/backup/buckets/part-size.ts";
 import { ACCOUNT_KEY, failureOf, openAzure, piecesOf } from "../../support/azure-destination.ts";
 import {
   blobError,
@@ -56,9 +56,14 @@ function describeListings(): void {
     expect(server.requests[0]?.url.searchParams.get("include")).toBe("metadata");
   });
 
-  it("repeats a page that is cut off", async () => {
+  it.each<[string, (whole: string) => Reply]>([
+    ["is cut off", (whole) => blobReply(200, whole.split("<Blob><Name>b")[0])],
+    ["is empty", () => blobReply(200)],
+    ["is other XML", () => blobReply(200, "<html></html>", { "content-type": "application/xml" })],
+    ["is a gateway's 404", () => ({ status: 404, headers: {}, body: "404 page not found" })],
+  ])("repeats a page that %s", async (_what, spoil) => {
     const page = blobPage([{ name: "a" }, { name: "b" }]);
-    const replies = [blobReply(200, String(page.body).split("<Blob><Name>b")[0])];
+    const replies = [spoil(String(page.body))];
     const server = await startScripted("http", () => replies.shift() ?? page);
 
     expect(await (await openAzure(server.url)).list("")).toEqual(["a", "b"]);
@@ -151,7 +156,7 @@ function describeErrors(): void {
     const failure = await failureOf((await openAzure(server.url)).delete("a"));
 
     expect(failure.message).toContain(advice);
-    expect(failure.code).toBe("REFUSED");
+    expect(failure.code).toBe(/^Blob|^Lease|Permission/.test(code) ? "DENIED" : "REFUSED");
     expect(server.requests).toHaveLength(1);
   });
 
@@ -213,7 +218,7 @@ function describeErrors(): void {
 
       const { dump } = await failureOf(destination.list(""));
 
-      expect(secrets).toHaveLength(3);
+      expect(secrets.length).toBeGreaterThanOrEqual(3);
       expect(secrets.filter((secret) => dump.includes(secret))).toEqual([]);
     }
   });
@@ -225,7 +230,7 @@ function describeRoutes(): void {
     const options = { environment: SAS, tokenHosts: ["127.0.0.1"] };
 
     await expect((await openAzure(server.url, options)).list("")).rejects.toThrow("status 307");
-    expect(server.requests).toHaveLength(1);
+    expect(server.requests.map(({ url }) => url.pathname)).not.toContain("/moved");
   });
 
   it("sends a SAS only to an allowed host", async () => {

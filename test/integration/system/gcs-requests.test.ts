@@ -21,6 +21,9 @@ import { describeInPrivateSystem } from "../../support/private-system.ts";
 const LARGE = randomBytes(17 * MIB);
 const NOT_FOUND = googleError(404, "notFound", "No such object: backups/a");
 
+const FINE_GRAINED =
+  "The type of authentication token used for this request requires that Uniform Bucket Level Access be enabled.";
+
 let tokens: GcsTokenServer;
 let stub: GcsStub;
 
@@ -258,13 +261,49 @@ function describeResponses(): void {
     ["is not a JSON object", { status: 200, body: "<html>Log in</html>" }],
     ["is not a listing", { status: 200, body: {} }],
     ["has more than 8 MiB", { status: 200, body: " ".repeat(9 * MIB) }],
-    ["bucket backups does not exist", googleError(404, "notFound", "Not Found")],
+    ["status 404", { status: 404, body: "404 page not found" }],
     ["status 302", { status: 302, headers: { location: "/other" } }],
   ])("does not take a wrong response for an empty listing: %s", async (words, reply) => {
     stub.respond = () => reply;
 
-    await expect((await open()).list("")).rejects.toThrow(words);
+    const failure = await failureOf((await open()).list(""));
+
+    expect(failure).toMatchObject({ code: "UNAVAILABLE", message: expect.stringContaining(words) });
+    expect(stub.requests.map(({ target }) => target.startsWith("/storage/"))).toEqual([
+      true,
+      true,
+      true,
+    ]);
+  });
+
+  it.each([
+    [404, "notFound", "Not Found", "bucket backups does not exist"],
+    [412, "conditionNotMet", FINE_GRAINED, "enable uniform bucket-level access"],
+    [412, "conditionNotMet", "No.", "refuses the request for gs://backups/: conditionNotMet"],
+  ])("reports %i %s (%s) for a listing at once", async (status, reason, message, words) => {
+    stub.respond = () => googleError(status, reason, message);
+
+    const failure = await failureOf((await open()).list(""));
+
+    expect(failure).toMatchObject({ code: "REFUSED", message: expect.stringContaining(words) });
     expect(stub.requests).toHaveLength(1);
+  });
+
+  it("does not take fine-grained access control for a taken key", async () => {
+    stub.respond = () => googleError(412, "conditionNotMet", FINE_GRAINED);
+
+    await expect((await open()).write("a", piecesOf("x"))).rejects.toThrow("enable uniform");
+    expect(stub.requests.filter(({ method }) => method === "POST")).toHaveLength(1);
+  });
+
+  it("believes a download's bare 404 only if a lookup confirms it", async () => {
+    const bucket = await open();
+    const bare = { status: 404, body: "Not Found" };
+    stub.respond = () => bare;
+    await expect(joinPieces(bucket.read("a"))).rejects.toMatchObject({ code: "UNAVAILABLE" });
+
+    stub.respond = ({ query }) => (query.has("fields") ? NOT_FOUND : bare);
+    await expect(joinPieces(bucket.read("a"))).rejects.toMatchObject({ code: "MISSING" });
   });
 
   it.each([
@@ -284,7 +323,8 @@ function describeResponses(): void {
 
     const failure = await failureOf((await open()).delete("a"));
 
-    expect(failure).toMatchObject({ code: "REFUSED", message: expect.stringContaining(words) });
+    const code = /denied|protected|node pool|KMS/.test(words) ? "DENIED" : "REFUSED";
+    expect(failure).toMatchObject({ code, message: expect.stringContaining(words) });
     expect(failure.message).toContain(message);
     expect(stub.requests).toHaveLength(1);
   });

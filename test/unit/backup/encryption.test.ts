@@ -125,7 +125,7 @@ describe("an encrypted destination", () => {
     const read = async (keyPath: string | null): Promise<Buffer> =>
       await joinPieces((await destination(keyPath)).read("a"));
     for (const wrong of [null, await file("other", await generateIdentity())]) {
-      await expect(read(wrong)).rejects.toMatchObject({ code: "REFUSED" });
+      await expect(read(wrong)).rejects.toMatchObject({ code: "NO_KEY" });
     }
 
     const whole = await readFile(join(root, "b/a"));

@@ -1,6 +1,6 @@
 import { stat } from "node:fs/promises";
 import { isFolderKey, type SnapshotObject } from "../../../backup/adapters/snapshot-object.ts";
-import { BackupError, type BackupErrorCode } from "../../../backup/backup-error.ts";
+import { BackupError, type BackupErrorCode, hasCode } from "../../../backup/backup-error.ts";
 import type { BackupDestination } from "../../../backup/backup-destination.ts";
 import type { BackupEncryption } from "../../../backup/encryption/backup-encryption.ts";
 import { EncryptedDestination } from "../../../backup/encryption/encrypted-destination.ts";
@@ -79,7 +79,7 @@ export async function findFolder(context: BucketContext, path: string): Promise<
  * name.
  */
 export async function isFolderInBucket({ destination, key }: SnapshotObject): Promise<boolean> {
-  return !isFolderKey(key) && (await listIfAllowed(destination, `${key}/`)).length > 0;
+  return !isFolderKey(key) && (await hasObjects(destination, `${key}/`));
 }
 
 /**
@@ -94,19 +94,22 @@ async function keyInBucket(
   if (key === typedKey || typedKey.split("/").some((part) => part === "." || part === "..")) {
     return key;
   }
-  return (await listIfAllowed(bucket, typedKey)).length > 0 ? typedKey : key;
+  return (await hasObjects(bucket, typedKey)) ? typedKey : key;
 }
 
 /**
- * Lists the keys with a prefix, or returns an empty list if listing is refused. An account may be
+ * Whether a key begins with a prefix. It is false if listing is denied, because an account may be
  * allowed to write or read objects but not to list the bucket.
  */
-async function listIfAllowed(bucket: BackupDestination, key: string): Promise<readonly string[]> {
+async function hasObjects(bucket: BackupDestination, prefix: string): Promise<boolean> {
   try {
-    return await bucket.list(key);
+    for await (const _ of bucket.listing?.(prefix) ?? []) {
+      return true;
+    }
+    return false;
   } catch (error) {
-    if (error instanceof BackupError && error.code === "REFUSED") {
-      return [];
+    if (hasCode(error, "DENIED")) {
+      return false;
     }
     throw error;
   }
@@ -116,6 +119,8 @@ const EXIT_CODES: Readonly<Record<BackupErrorCode, ExitCode>> = {
   EXISTS: EXIT_CODE.configuration,
   MISSING: EXIT_CODE.configuration,
   DAMAGED: EXIT_CODE.configuration,
+  DENIED: EXIT_CODE.configuration,
+  NO_KEY: EXIT_CODE.configuration,
   REFUSED: EXIT_CODE.configuration,
   FULL: EXIT_CODE.io,
   UNAVAILABLE: EXIT_CODE.unavailable,

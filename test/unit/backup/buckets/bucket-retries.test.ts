@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { joinPieces } from "../../../../src/backup/backup-destination.ts";
+import { joinPieces, keysIn } from "../../../../src/backup/backup-destination.ts";
 import { withoutSecrets } from "../../../../src/backup/buckets/without-secrets.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
+import { FakeS3 } from "../../../support/fake-s3.ts";
+import { eventually } from "../../../support/eventually.ts";
 import { freePort } from "../../../support/free-port.ts";
 import { pieces, start, useTestCredentials } from "../s3/fake-bucket.ts";
 
@@ -105,11 +107,18 @@ describe("a temporary error", () => {
     expect(server.objects.get("/b/a")?.body.length).toBe(17 * MIB);
   });
 
-  it("is reported at once if the server was never reached, as with a wrong address", async () => {
-    const endpoint = `http://127.0.0.1:${await freePort()}`;
-    const { destination } = await start({ ...PATIENT, endpoint });
+  it("is retried even if the server has never been reached, since it may be starting", async () => {
+    const port = await freePort();
+    const notes: string[] = [];
+    const endpoint = `http://127.0.0.1:${port}`;
+    const { destination } = await start({ ...PATIENT, endpoint, note: (one) => notes.push(one) });
+    const listing = keysIn(destination, "");
+    await eventually(() => expect(notes).toEqual([expect.stringContaining("ECONNREFUSED")]));
 
-    await expect(destination.list("")).rejects.toThrow("does not answer: connect ECONNREFUSED");
+    await using server = await FakeS3.start(port);
+    server.objects.set("/b/a", { body: Buffer.of(1), metadata: {} });
+
+    expect(await listing).toEqual(["a"]);
   });
 });
 

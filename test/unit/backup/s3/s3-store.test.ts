@@ -97,13 +97,14 @@ describe.each([
 
     it.each([
       [404, "UNAVAILABLE"],
-      [403, "REFUSED"],
+      [403, "DENIED"],
       [500, "UNAVAILABLE"],
     ])("does not count as existing if HEAD gets %i", async (status, code) => {
       const { server, destination } = await start();
       const answers: Record<string, S3Refusal> = {
         [last]: answer,
         HeadObject: { status, code: "" },
+        GetObject: { status, code: "AccessDenied" },
       };
       server.refuse = ({ operation }) => answers[operation] ?? null;
 
@@ -172,7 +173,9 @@ describe.each([
   it("is written by an account that may not read", async () => {
     const { server, destination } = await start();
     server.refuse = ({ operation }) =>
-      operation === "HeadObject" ? { status: 403, code: "" } : null;
+      ["HeadObject", "GetObject"].includes(operation)
+        ? { status: 403, code: "AccessDenied" }
+        : null;
 
     await destination.write("a", pieces(mebibytes));
 
@@ -206,7 +209,7 @@ describe("a refused request", () => {
     [{ status: 403, code: "InvalidAccessKeyId" }, "REFUSED", "AWS_ACCESS_KEY_ID is unknown"],
     [{ status: 400, code: "ExpiredToken" }, "REFUSED", "AWS_SESSION_TOKEN has expired"],
     [{ status: 403, code: "RequestTimeTooSkewed" }, "REFUSED", "the clock of this machine"],
-    [{ status: 403, code: "AccessDenied" }, "REFUSED", "access to s3://b/a is denied"],
+    [{ status: 403, code: "AccessDenied" }, "DENIED", "access to s3://b/a is denied"],
     [{ status: 404, code: "NoSuchBucket" }, "REFUSED", "bucket b does not exist"],
     [
       { status: 301, code: "PermanentRedirect", headers: { "x-amz-bucket-region": "eu-north-1" } },
@@ -214,6 +217,8 @@ describe("a refused request", () => {
       "bucket b is in region eu-north-1: set AWS_REGION to that",
     ],
     [{ status: 403, code: "QuotaExceeded" }, "FULL", "bucket b is full"],
+    [{ status: 413, code: "" }, "REFUSED", "allow request bodies of 17 MiB"],
+    [{ status: 404, code: "" }, "UNAVAILABLE", "failed with status 404"],
     [{ status: 507, code: "Unknown" }, "FULL", "bucket b is full"],
     [{ status: 501, code: "NotImplemented" }, "REFUSED", "lacks a function that is needed"],
     [{ status: 503, code: "SlowDown" }, "UNAVAILABLE", "has too many requests"],
@@ -289,7 +294,7 @@ describe("a server that cannot be asked", () => {
     const { destination } = await start({ endpoint: server.endpoint.replace("http", "https") });
 
     await expect(destination.write("a", pieces(1))).rejects.toMatchObject({
-      code: "REFUSED",
+      code: "UNAVAILABLE",
       message: expect.stringContaining("check http or https") as string,
     });
   });
@@ -299,7 +304,12 @@ describe("a server that cannot be asked", () => {
     const request = { name: "bucket b", server: "the S3 server http://s3", location: "s3://b/a" };
 
     expect(
-      asBucketFailure(error, { ...request, explain: explainS3Error, proxy: null }),
+      asBucketFailure(error, {
+        ...request,
+        explain: explainS3Error,
+        proxy: null,
+        isConditional: true,
+      }),
     ).toMatchObject({
       code: "UNAVAILABLE",
       message: "the S3 server http://s3 is not found: DNS has no address for b.s3",
@@ -414,7 +424,7 @@ describe("credentials", () => {
     const { server, destination } = await start();
 
     await expect(destination.write("a", pieces(1))).rejects.toMatchObject({
-      code: "REFUSED",
+      code: "UNAVAILABLE",
       message: expect.stringContaining("AWS_CONTAINER_CREDENTIALS_FULL_URI") as string,
     });
     expect(server.calls).toEqual([]);
