@@ -1,4 +1,5 @@
-import { createSecureContext, type SecureContext } from "node:tls";
+import type { SecureContext } from "node:tls";
+import { isDeepStrictEqual } from "node:util";
 import { errorText } from "../utils/thrown.ts";
 import {
   CertificateError,
@@ -8,7 +9,7 @@ import {
   writeCertificates,
 } from "./pem.ts";
 import { pemText } from "./pem-text.ts";
-import { createTrustingContext } from "./trusting-context.ts";
+import { createTrustingContext, type TrustingContext } from "./trusting-context.ts";
 
 /** A certificate or key that a user has given, and what to call it in errors. */
 export interface GivenPem {
@@ -18,7 +19,7 @@ export interface GivenPem {
 
 /** What a client trusts, and how it identifies itself. */
 interface ClientFiles {
-  /** The CAs to trust. By default the client trusts those that come with Node.js. */
+  /** The CAs to trust. By default the client trusts those of Node.js and of this machine. */
   readonly ca?: GivenPem | undefined;
   readonly own?: { readonly cert: GivenPem; readonly key: GivenPem } | undefined;
 }
@@ -28,16 +29,39 @@ interface ClientFiles {
  *
  * @throws CertificateError that says which file cannot be used, and why.
  */
-export function createClientContext({ ca, own }: ClientFiles): SecureContext {
-  const trusted = ca && writeCertificates(certificatesIn(ca));
+export function createClientContext(files: ClientFiles): SecureContext {
+  return contextOf(files).context;
+}
+
+/**
+ * Returns a function like `createClientContext` for a client that runs for a long time. It keeps
+ * its last context until the files differ, or until one of the CAs expires or becomes valid.
+ */
+export function keepClientContext(): (files: ClientFiles) => SecureContext {
+  let kept: (TrustingContext & { readonly files: ClientFiles }) | null = null;
+  return (files) => {
+    if (kept === null || kept.untilMs <= Date.now() || !isDeepStrictEqual(kept.files, files)) {
+      kept = { ...contextOf(files), files };
+    }
+    return kept.context;
+  };
+}
+
+const keptDefault = keepClientContext();
+
+/** Returns the context of a client that has been given neither a CA nor a certificate. */
+export function defaultClientContext(): SecureContext {
+  return keptDefault({});
+}
+
+function contextOf({ ca, own }: ClientFiles): TrustingContext {
+  const trusted = ca === undefined ? null : writeCertificates(certificatesIn(ca));
   const pair = own && readPair(own);
   try {
-    return trusted === undefined
-      ? createSecureContext(pair)
-      : createTrustingContext(trusted, pair ?? {}).context;
+    return createTrustingContext(trusted, pair ?? {});
   } catch (error) {
     throw new CertificateError(
-      `${own?.cert.name ?? ca?.name} cannot be used for TLS: ${errorText(error)}`,
+      `${own?.cert.name ?? ca?.name ?? "the system's store of CAs"} cannot be used for TLS: ${errorText(error)}`,
       { cause: error },
     );
   }
@@ -58,6 +82,7 @@ function readPair({ cert, key }: NonNullable<ClientFiles["own"]>): {
   };
 }
 
-function certificatesIn({ name, bytes }: GivenPem): ReturnType<typeof requireCertificates> {
+/** @throws CertificateError that names the file. */
+export function certificatesIn({ name, bytes }: GivenPem): ReturnType<typeof requireCertificates> {
   return named(name, () => requireCertificates(pemText(bytes)));
 }

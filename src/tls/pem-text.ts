@@ -1,4 +1,5 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
+import { decodeText } from "../utils/decode-text.ts";
 
 /**
  * Converts certificates or a key to normalized PEM, however they were saved: as UTF-8 or UTF-16,
@@ -6,24 +7,11 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
  */
 export function pemText(bytes: Uint8Array): string {
   const content = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const text = fromDer(content) ?? new TextDecoder(encodingOf(content)).decode(content);
+  const text = fromDer(content) ?? decodeText(content);
   return text
     .split(/\r\n?|\n/)
     .map((line) => line.trim())
     .join("\n");
-}
-
-/**
- * Detects the encoding by its byte order mark or its zeros. PEM begins with ASCII, so in UTF-16
- * every second byte is zero.
- */
-function encodingOf([first, second]: Buffer): "utf-8" | "utf-16le" | "utf-16be" {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) {
-    return "utf-16le";
-  }
-  return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0)
-    ? "utf-16be"
-    : "utf-8";
 }
 
 /** Converts DER to PEM. Returns null unless it is a certificate or an unencrypted key in DER. */

@@ -3,7 +3,7 @@ import { connect, type SecureContext, type TLSSocket } from "node:tls";
 import type { HostPort } from "../utils/host-port.ts";
 import type { Credentials } from "./certificate-folder.ts";
 import { expectOneOf } from "./certificate-hosts.ts";
-import { createTrustingContext } from "./trusting-context.ts";
+import { createTrustingContext, type TrustingContext } from "./trusting-context.ts";
 
 /** How a connection to a member is made. */
 export type OutgoingSecurity =
@@ -20,7 +20,7 @@ export type OutgoingSecurity =
 /**
  * Caches a TLS context for each certificate, because creating one takes longer than a handshake.
  */
-const contexts = new WeakMap<Credentials, ReturnType<typeof createTrustingContext>>();
+const contexts = new WeakMap<Credentials, TrustingContext>();
 
 export function secureContextOf(credentials: Credentials): SecureContext {
   let found = contexts.get(credentials);

@@ -6,26 +6,42 @@ import {
   type Server,
   type TlsOptions,
 } from "node:tls";
-import { readCertificates, writeCertificates } from "./pem.ts";
+import { machineAuthorities } from "./machine-authorities.ts";
+import { type Certificate, readCertificates, writeCertificates } from "./pem.ts";
 
 type OtherOptions = Omit<SecureContextOptions, "ca">;
+
+export interface TrustingContext {
+  readonly context: SecureContext;
+  readonly untilMs: number;
+}
 
 /**
  * Creates a TLS context in which every certificate of `trusted` is a trust anchor, as in Go
  * programs. That includes an intermediate CA without its root, and the other end's own certificate.
- * At `untilMs` one of them expires or becomes valid, and a new context is needed.
+ * If `trusted` is null, the anchors are the CAs of Node.js and of this machine. Every outgoing
+ * connection that verifies a certificate gets its context from here.
+ *
+ * At `untilMs` an anchor expires or becomes valid, and a new context is needed.
  *
  * @throws CertificateError if a certificate is damaged, or Error if OpenSSL refuses the options.
  */
 export function createTrustingContext(
-  trusted: string,
+  trusted: string | null,
   others: OtherOptions,
-): { readonly context: SecureContext; readonly untilMs: number } {
-  const { ca, untilMs } = trustedNow(trusted);
-  return {
-    context: createSecureContext({ ...others, ca, allowPartialTrustChain: true }),
-    untilMs,
-  };
+): TrustingContext {
+  const options = { ...others, allowPartialTrustChain: true };
+  if (trusted !== null) {
+    const { ca, untilMs } = trustedNow(readCertificates(trusted));
+    return { context: createSecureContext({ ...options, ca }), untilMs };
+  }
+  const { ca, untilMs } = trustedNow(machineAuthorities());
+  const context = createSecureContext(options);
+  // The option `ca` would replace the CAs of Node.js, which Node.js 20 cannot list if they come
+  // from OpenSSL's store. The method behind that option adds to them instead.
+  const native: { readonly context: { addCACert(pem: string): void } } = context;
+  ca.forEach((pem) => native.context.addCACert(pem));
+  return { context, untilMs };
 }
 
 /**
@@ -37,7 +53,7 @@ export function createTrustingServer(
   trusted: string,
   { context: others, ...options }: { readonly context: OtherOptions } & TlsOptions,
 ): { readonly server: Server; readonly untilMs: number } {
-  const { ca, untilMs } = trustedNow(trusted);
+  const { ca, untilMs } = trustedNow(readCertificates(trusted));
   const server = createServer({ ...others, ...options, ca });
   // Trusting an intermediate CA without its root needs the option `allowPartialTrustChain`, which
   // Node.js's TLS servers ignore. SNICallback could supply a context with that option, but is not
@@ -49,9 +65,11 @@ export function createTrustingServer(
   return { server, untilMs };
 }
 
-function trustedNow(trusted: string): { readonly ca: string[]; readonly untilMs: number } {
+function trustedNow(certificates: readonly Certificate[]): {
+  readonly ca: string[];
+  readonly untilMs: number;
+} {
   const nowMs = Date.now();
-  const certificates = readCertificates(trusted);
   // Trusted CAs that are not valid now are left out. OpenSSL would otherwise prefer an expired CA
   // to a renewed certificate of the same CA that the peer sends, and refuse the connection.
   const valid = certificates.filter((one) => one.notBeforeMs <= nowMs && nowMs < one.notAfterMs);

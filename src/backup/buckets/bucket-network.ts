@@ -1,6 +1,15 @@
+import { readFileSync } from "node:fs";
 import { Agent, type ClientRequest, type RequestOptions } from "node:http";
 import { Agent as SecureAgent } from "node:https";
 import type { Socket } from "node:net";
+import type { SecureContext } from "node:tls";
+import {
+  certificatesIn,
+  defaultClientContext,
+  keepClientContext,
+} from "../../tls/client-context.ts";
+import { extraAuthorities } from "../../tls/machine-authorities.ts";
+import { CertificateError, writeCertificates } from "../../tls/pem.ts";
 import { isLinkLocal, proxyFromEnvironment } from "../../utils/environment-proxy.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { BackupError } from "../backup-error.ts";
@@ -40,10 +49,35 @@ export class BucketNetwork implements BucketAgents, Disposable {
   readonly #environment: Environment;
   readonly #limits: NetworkLimits;
   readonly #agents = new Map<string, Agent>();
+  #context: () => SecureContext = defaultClientContext;
 
   constructor(environment: Environment, limits: NetworkLimits = LIMITS) {
     this.#environment = environment;
     this.#limits = limits;
+  }
+
+  /**
+   * Trusts the CAs in a file instead of those of Node.js and of the system. NODE_EXTRA_CA_CERTS
+   * still counts. Call this before the first request, because open connections are used again.
+   *
+   * @throws BackupError REFUSED, which names the `setting`, if the file cannot be used.
+   */
+  trustOnly({ path, setting }: { readonly path: string; readonly setting: string }): void {
+    const name = `the file ${path} of ${setting}`;
+    let trusted: string;
+    try {
+      const given = certificatesIn({ name, bytes: readFileSync(path) });
+      trusted = writeCertificates([...given, ...extraAuthorities()]);
+    } catch (error) {
+      const message =
+        error instanceof CertificateError
+          ? error.message
+          : `${name} cannot be read: ${errorText(error)}`;
+      throw new BackupError("REFUSED", message, { cause: error });
+    }
+    const files = { ca: { name, bytes: Buffer.from(trusted) } };
+    const kept = keepClientContext();
+    this.#context = () => kept(files);
   }
 
   [Symbol.dispose](): void {
@@ -60,8 +94,12 @@ export class BucketNetwork implements BucketAgents, Disposable {
       const chosen = this.#agents.get(name) ?? agentFor(protocol, proxy, this.#limits);
       this.#agents.set(name, chosen);
       limitWaits(request, this.#limits);
-      // The libraries would otherwise guess the protocol from the call stack.
-      const explicit = { ...options, secureEndpoint: protocol === "https:" };
+      const explicit = {
+        ...options,
+        // The libraries would otherwise guess the protocol from the call stack.
+        secureEndpoint: protocol === "https:",
+        ...(protocol === "https:" && { secureContext: this.#context() }),
+      };
       chosen.addRequest(request, explicit);
     };
     return agent;
@@ -101,7 +139,14 @@ function agentFor(protocol: Protocol, proxy: URL | null, limits: NetworkLimits):
     return new (protocol === "https:" ? SecureAgent : Agent)({ keepAlive: true });
   }
   // The plain agent rewrites a request only when it opens a connection, so it must not reuse one.
-  return protocol === "https:" ? new TunnelAgent(proxy, limits) : new HttpProxyAgent(proxy);
+  return protocol === "https:"
+    ? new TunnelAgent(proxy, limits)
+    : new HttpProxyAgent(proxy, proxySecurity(proxy));
+}
+
+/** A CA that was given for the bucket's server does not apply to the proxy's own certificate. */
+function proxySecurity({ protocol }: URL): { readonly secureContext?: SecureContext } {
+  return protocol === "https:" ? { secureContext: defaultClientContext() } : {};
 }
 
 function limitWaits(request: ClientRequest, { connectMaxMs, silenceMaxMs }: NetworkLimits): void {
@@ -142,7 +187,10 @@ class TunnelAgent extends HttpsProxyAgent<string> {
   ): Promise<Socket> {
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(), this.#maxMs);
-    const single = new HttpsProxyAgent(this.proxy, { signal: late.signal });
+    const single = new HttpsProxyAgent(this.proxy, {
+      signal: late.signal,
+      ...proxySecurity(this.proxy),
+    });
     const response = { status: 0 };
     single.once("proxyConnect", ({ statusCode }: { readonly statusCode: number }) => {
       response.status = statusCode;

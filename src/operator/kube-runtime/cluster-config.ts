@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { KubeConfig } from "./client-node.ts";
+import type { KubeConfig } from "./client-node.ts";
 import type { JsonRecord } from "../../utils/json.ts";
 import { proxyFromEnvironment } from "../../utils/environment-proxy.ts";
 import { readPluginPolicy } from "./kubeconfig/kuberc.ts";
@@ -12,6 +12,7 @@ import {
 import { startsProgram } from "./kubeconfig/plugin-policy.ts";
 import { UserConfig } from "./kubeconfig/user-config.ts";
 import { errorText } from "../../utils/thrown.ts";
+import { TrustingConfig } from "./trusting-config.ts";
 
 /** Thrown if there is no usable configuration for reaching a Kubernetes cluster. */
 export class ClusterConfigError extends Error {
@@ -124,7 +125,7 @@ function whyNoContext(files: readonly string[]): string {
  * pod they are often meant for other destinations and have no exception for the API server.
  */
 function podConfig({ as, server }: ClusterChoice): ClusterConfig {
-  const config = new KubeConfig();
+  const config = new TrustingConfig();
   config.loadFromCluster();
   if (as !== undefined) {
     config.users = config.users.map((user) => ({ ...user, impersonateUser: as }));

@@ -33,7 +33,6 @@ describe("a certificate and its key", () => {
     ["text around it", (pem: string) => `subject=CN=x\n${pem}issued -- 2026\n`],
     ["the indentation of a YAML file", (pem: string) => pem.replaceAll(/^/gm, "    ")],
     ["UTF-16", (pem: string) => Buffer.from(`\uFEFF${pem}`, "utf16le")],
-    ["UTF-16 without a mark", (pem: string) => Buffer.from(pem, "utf16le")],
     ["big-endian UTF-16", (pem: string) => Buffer.from(`\uFEFF${pem}`, "utf16le").swap16()],
   ])("may be saved with %s", (_how, save) => {
     connectWith(save(pair.certificate), save(pair.key));

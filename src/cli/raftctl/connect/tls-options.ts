@@ -1,8 +1,11 @@
 import { readFileSync } from "node:fs";
-import { createSecureContext } from "node:tls";
 import type { ChannelSecurity } from "../../../grpc/unary-client.ts";
 import { readCredentials } from "../../../tls/certificate-folder.ts";
-import { createClientContext, type GivenPem } from "../../../tls/client-context.ts";
+import {
+  createClientContext,
+  defaultClientContext,
+  type GivenPem,
+} from "../../../tls/client-context.ts";
 import { named } from "../../../tls/pem.ts";
 import { secureContextOf } from "../../../tls/secure-socket.ts";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
@@ -41,7 +44,7 @@ export function clientSecurity(
   }
   const own = local ?? ownSecurity(context);
   return own === null && /(^|,)\s*https:/i.test(endpoints)
-    ? { secureContext: createSecureContext() }
+    ? { secureContext: defaultClientContext() }
     : own;
 }
 

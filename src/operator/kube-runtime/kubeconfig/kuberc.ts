@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { parseDocument } from "yaml";
+import { decodeText } from "../../../utils/decode-text.ts";
 import { isRecord } from "../../../utils/json.ts";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
 import { textField } from "./merged-files.ts";
@@ -50,7 +51,7 @@ export function readPluginPolicy(
   const file = named ?? join(environment["HOME"] || homedir(), ".kube", "kuberc");
   let preference: Preference | null = null;
   try {
-    preference = firstPreference(readText(file));
+    preference = firstPreference(decodeText(readFileSync(file)));
   } catch (error) {
     if (named !== undefined || error instanceof UnreadablePolicyError) {
       throw new Error(`the kuberc ${file} cannot be read: ${errorText(error)}`, { cause: error });
@@ -68,13 +69,6 @@ export function readPluginPolicy(
 /** Warnings go to standard error, where the credential plugin prints its own messages. */
 function warn(sentence: string): void {
   process.stderr.write(`warning: ${sentence}\n`);
-}
-
-/** Reads UTF-8, or UTF-16 with a byte order mark, which is what Windows PowerShell writes. */
-function readText(file: string): string {
-  const bytes = readFileSync(file);
-  const mark = bytes.toString("hex", 0, 2);
-  return new TextDecoder({ fffe: "utf-16le", feff: "utf-16be" }[mark] ?? "utf8").decode(bytes);
 }
 
 /**

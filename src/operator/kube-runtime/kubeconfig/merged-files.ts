@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { parse } from "yaml";
+import { decodeText } from "../../../utils/decode-text.ts";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
 import { isRecord, type JsonRecord } from "../../../utils/json.ts";
 
@@ -68,7 +69,7 @@ export function mergeKubeconfigFiles(
 
 function readKubeconfigFile(file: string): MergedKubeconfig {
   // Parse as YAML 1.1, as kubectl does. In that version, `yes` means true.
-  const content: unknown = parse(readFileSync(file, "utf8"), { version: "1.1" }) ?? {};
+  const content: unknown = parse(decodeText(readFileSync(file)), { version: "1.1" }) ?? {};
   if (!isRecord(content)) {
     throw new TypeError("it must be an object with clusters, users and contexts");
   }

@@ -1,5 +1,7 @@
 import { readFileSync } from "node:fs";
-import { KubeConfig } from "../client-node.ts";
+import { decodeText } from "../../../utils/decode-text.ts";
+import type { RequestContext } from "../client-node.ts";
+import { type RequestOptions, TrustingConfig } from "../trusting-config.ts";
 import { isRecord, type JsonRecord } from "../../../utils/json.ts";
 
 import { type ExecCredential, runCredentialPlugin } from "./exec-credential.ts";
@@ -22,17 +24,13 @@ export interface UserConfigEntries {
   readonly policy: PluginPolicy | null;
 }
 
-type RequestOptions = Parameters<
-  Parameters<KubeConfig["addAuthenticator"]>[0]["applyAuthentication"]
->[1];
-
 /**
  * One cluster and user of a kubeconfig. The library `@kubernetes/client-node` (2.0.1) reads neither
  * `tokenFile` nor the groups of an impersonated user, and never renews a plugin's credential that
  * has no expiry. So this class adds tokens, impersonation headers and plugin credentials to each
  * request itself.
  */
-export class UserConfig extends KubeConfig {
+export class UserConfig extends TrustingConfig {
   readonly #cluster: JsonRecord;
   readonly #user: JsonRecord;
   readonly #impersonation: Readonly<Record<string, string>>;
@@ -115,9 +113,7 @@ export class UserConfig extends KubeConfig {
     }
   }
 
-  override async applySecurityAuthentication(
-    context: Parameters<KubeConfig["applySecurityAuthentication"]>[0],
-  ): Promise<void> {
+  override async applySecurityAuthentication(context: RequestContext): Promise<void> {
     await super.applySecurityAuthentication(context);
     for (const [name, value] of Object.entries(this.#impersonation)) {
       context.setHeaderParam(name, value);
@@ -175,7 +171,7 @@ export class UserConfig extends KubeConfig {
     const file = textField(this.#user, "tokenFile");
     if (file !== undefined) {
       try {
-        this.#token = readFileSync(file, "utf8").trim();
+        this.#token = decodeText(readFileSync(file)).trim();
       } catch (error) {
         if (this.#token === undefined) {
           throw error;

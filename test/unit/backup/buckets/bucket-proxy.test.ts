@@ -145,7 +145,11 @@ describe("the connections to a bucket", () => {
       createSecureServer({ key, cert }, (_, response) => response.end("hi")),
     );
     const proxy = await startProxy();
-    const options = { agent: networkWith(proxy).https, ca: authority.certificate };
+    const path = join(await createTestFolder("bundle-"), "ca.crt");
+    await writeFile(path, authority.certificate);
+    const network = networkWith(proxy);
+    network.trustOnly({ path, setting: "AWS_CA_BUNDLE" });
+    const options = { agent: network.https };
 
     for (const _ of [1, 2]) {
       expect(await bodyOf(getSecurely(`https://bucket.test:${port}/`, options))).toBe("hi");
