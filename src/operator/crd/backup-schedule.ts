@@ -1,7 +1,6 @@
-import { Cron } from "croner";
 import { errorText } from "../../utils/thrown.ts";
 import type { RaftClusterSpec } from "./api-types.ts";
-import { CronError, type CronSchedule, nextCronTime, parseCron } from "./cron.ts";
+import { nextCronTime } from "./cron.ts";
 
 export type Schedule = NonNullable<RaftClusterSpec["backup"]>;
 
@@ -53,7 +52,7 @@ function nextRun(
 ): NextTime {
   const { field, schedule, timeZone = "UTC", lastDueMs = afterMs } = cron;
   try {
-    const next = nextMs(schedule, { timeZone, afterMs, lastDueMs });
+    const next = nextCronTime(schedule, { timeZone, afterMs, lastDueMs });
     return next === null
       ? {
           problem: `spec.backup.${field} matches no future time, found ${JSON.stringify(schedule)}`,
@@ -64,41 +63,5 @@ function nextRun(
     return {
       problem: `spec.backup.${field} or timeZone is wrong, found ${given}: ${errorText(error)}`,
     };
-  }
-}
-
-/**
- * Returns the next time at which the cron schedule is due, or null if it never is.
- *
- * @throws if the schedule or the time zone is invalid.
- */
-function nextMs(
-  text: string,
-  time: { readonly timeZone: string; readonly afterMs: number; readonly lastDueMs: number },
-): number | null {
-  const { timeZone, afterMs, lastDueMs } = time;
-  let schedule: CronSchedule;
-  try {
-    schedule = parseCron(text);
-  } catch (error) {
-    if (!(error instanceof CronError)) {
-      throw error;
-    }
-    return extendedSchedule(text, timeZone, error).nextRun(new Date(afterMs))?.getTime() ?? null;
-  }
-  const lateMs = schedule.kind === "interval" ? (afterMs - lastDueMs) % schedule.ms : 0;
-  return nextCronTime(schedule, { timeZone, afterMs: afterMs - lateMs });
-}
-
-/**
- * Parses a schedule that a Kubernetes CronJob would refuse but that earlier releases accepted, such
- * as 7 for Sunday, `L` for the last day of a month or `MON#1` for its first Monday. These schedules
- * must keep their meaning.
- */
-function extendedSchedule(text: string, timezone: string, refusal: CronError): Cron {
-  try {
-    return new Cron(text, { timezone });
-  } catch (error) {
-    throw new CronError(refusal.message, { cause: error });
   }
 }
