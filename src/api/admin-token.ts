@@ -2,6 +2,7 @@ import { createHash, timingSafeEqual } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { ACCEPTED_SUFFIX, ACCEPTED_TOKENS_MAX, parseTokens } from "../utils/accepted-tokens.ts";
 import type { Clock } from "../utils/clock.ts";
+import { decodeText } from "../utils/decode-text.ts";
 import type { Logger } from "../utils/logger.ts";
 import { mayExist } from "../utils/missing-file.ts";
 import { errorText } from "../utils/thrown.ts";
@@ -24,7 +25,7 @@ function digest(token: string): Buffer {
 
 function readText(path: string): string {
   try {
-    return readFileSync(path, "utf8").trim();
+    return decodeText(readFileSync(path)).trim();
   } catch (error) {
     throw new AdminTokenError(`cannot read the admin token file ${path}: ${errorText(error)}`, {
       cause: error,

@@ -1,11 +1,7 @@
 import { isUtf8 } from "node:buffer";
+import { decodeText } from "./decode-text.ts";
 
-const UTF8_MARK = Buffer.of(0xef, 0xbb, 0xbf);
-const MARKS = [
-  [UTF8_MARK, "utf-8"],
-  [Buffer.of(0xff, 0xfe), "utf-16le"],
-  [Buffer.of(0xfe, 0xff), "utf-16be"],
-] as const;
+const ASCII_MAX = 0x7f;
 const CHARACTERS_SHOWN = 20;
 
 /**
@@ -13,21 +9,17 @@ const CHARACTERS_SHOWN = 20;
  * it is, because a state machine with the full interface may take any bytes.
  */
 export function withoutByteOrderMark(bytes: Uint8Array): Uint8Array {
-  const [mark, encoding] = markOf(bytes) ?? [];
-  if (mark === undefined) {
+  // JSON begins with an ASCII character, and no byte order mark does.
+  if ((bytes[0] ?? 0) <= ASCII_MAX) {
     return bytes;
   }
-  const text = new TextDecoder(encoding).decode(bytes);
-  if (failureOf(text) !== null) {
-    return bytes;
-  }
-  return mark === UTF8_MARK ? bytes.subarray(mark.length) : Buffer.from(text);
+  const text = decodeText(bytes);
+  return failureOf(text) === null && undecodedAt(bytes, text) === null ? Buffer.from(text) : bytes;
 }
 
 /** Says where the first mistake in JSON is, or returns null if there is none. */
 export function describeJsonMistake(bytes: Uint8Array): string | null {
-  const [, encoding] = markOf(bytes) ?? [];
-  const text = new TextDecoder(encoding).decode(bytes);
+  const text = decodeText(bytes);
   const at = failureOf(text) === null ? undecodedAt(bytes, text) : mistakeAt(text);
   if (at === null) {
     return null;
@@ -36,10 +28,6 @@ export function describeJsonMistake(bytes: Uint8Array): string | null {
   const rest = text.slice(at, at + CHARACTERS_SHOWN);
   const found = rest === "" ? "the text ends too early" : `found ${JSON.stringify(rest)}`;
   return `line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${found}`;
-}
-
-function markOf(bytes: Uint8Array): (typeof MARKS)[number] | undefined {
-  return MARKS.find(([mark]) => mark.equals(bytes.subarray(0, mark.length)));
 }
 
 function undecodedAt(bytes: Uint8Array, text: string): number | null {

@@ -1,14 +1,15 @@
 import { createReadStream } from "node:fs";
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { decodeText } from "../../utils/decode-text.ts";
 import { Encrypter, identityToRecipient } from "./age-library.ts";
 import { errorCode, errorText } from "../../utils/thrown.ts";
 import { joinPieces } from "../backup-destination.ts";
 import { BackupError } from "../backup-error.ts";
+import { IDENTITY_PREFIX, keyLinesOf } from "./key-lines.ts";
 
 const KEY_ENTRY = "key";
 const RECIPIENTS_ENTRY = "recipients";
-const IDENTITY_PREFIX = "AGE-SECRET-KEY-";
 /** The size limit for a key file, which is also the limit for a Kubernetes Secret. */
 const FILE_BYTES_MAX = 1024 * 1024;
 
@@ -170,25 +171,9 @@ async function readLines(path: string): Promise<readonly Line[]> {
   if (bytes.length > FILE_BYTES_MAX) {
     throw refused(`${path} is not a key file: it has more than ${FILE_BYTES_MAX} bytes`);
   }
-  return decodeText(bytes)
-    .split(/\r\n|\r|\n/)
-    .map((line, at) => ({
-      text: line.replace(/#.*/, "").trim(),
-      place: `line ${at + 1} of ${path}`,
-    }))
+  return keyLinesOf(bytes)
+    .map((text, at) => ({ text, place: `line ${at + 1} of ${path}` }))
     .filter(({ text }) => text !== "");
-}
-
-/**
- * Decodes UTF-8, or the UTF-16 that Windows programs often write. A byte order mark stays in the
- * result, and trimming removes it.
- */
-function decodeText(bytes: Buffer): string {
-  const mark = bytes.toString("hex", 0, 2);
-  if (mark === "feff" && bytes.length % 2 === 0) {
-    return Buffer.from(bytes).swap16().toString("utf16le");
-  }
-  return bytes.toString(mark === "fffe" ? "utf16le" : "utf8");
 }
 
 /**

@@ -1,3 +1,5 @@
+import { decodeText } from "../../utils/decode-text.ts";
+
 /** A problem in a file, with its line and a message for the user. */
 export class YamlError extends Error {
   override readonly name = "YamlError";
@@ -16,8 +18,8 @@ export class YamlError extends Error {
  *
  * @throws YamlError
  */
-export function decodeText(bytes: Uint8Array): string {
-  const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
+export function sourceTextOf(bytes: Uint8Array): string {
+  const text = decodeText(bytes);
   if (text.includes("\0")) {
     throw new YamlError(
       'is not text in UTF-8: save it as UTF-8 (an editor\'s "Save with encoding")',
@@ -27,11 +29,4 @@ export function decodeText(bytes: Uint8Array): string {
   // Remove byte order marks from all line starts, because concatenated files have one in each
   // document.
   return text.replaceAll(/\r\n?/g, "\n").replaceAll(/^\uFEFF/gm, "");
-}
-
-function encodingOf([first, second]: Uint8Array): string {
-  if (first === 0xff && second === 0xfe) {
-    return "utf-16le";
-  }
-  return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
 }

@@ -1,11 +1,10 @@
+import { IDENTITY_PREFIX, keyLinesOf } from "../../backup/encryption/key-lines.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { SECRETS } from "../kube-runtime/kube-kinds.ts";
 import { bucketOf, type Destination } from "./destination-bucket.ts";
 import type { RaftBackupSpec } from "./raft-backup.ts";
 
 export type Encryption = RaftBackupSpec["encryption"];
-
-const IDENTITY = /^\s*AGE-SECRET-KEY-/m;
 
 interface Wanted {
   readonly namespace: string;
@@ -72,7 +71,9 @@ export async function whyNoKey(
   const { data = {} } = secret;
   const entries = use === "read" ? Object.keys(data) : ["key"];
   const hasIdentity = entries.some((entry) =>
-    IDENTITY.test(Buffer.from(data[entry] ?? "", "base64").toString()),
+    keyLinesOf(Buffer.from(data[entry] ?? "", "base64")).some((line) =>
+      line.startsWith(IDENTITY_PREFIX),
+    ),
   );
   return hasIdentity
     ? null

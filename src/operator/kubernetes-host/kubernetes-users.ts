@@ -15,7 +15,7 @@ import { keepRecord } from "../kube-runtime/keep-record.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { NAMESPACES, RAFT_CLUSTERS, RAFT_USERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
-import { textIn } from "../kube-runtime/secret-text.ts";
+import { exactTextIn } from "../kube-runtime/secret-text.ts";
 import { editCommand } from "../users/managed-user.ts";
 import {
   clusterKeyOf,
@@ -102,7 +102,7 @@ export class KubernetesUsers implements UserHost {
     return {
       user,
       secret: secret && this.#describe(user, secret),
-      chosenPassword: passwordSecret && textIn(passwordSecret, "password"),
+      chosenPassword: passwordSecret && exactTextIn(passwordSecret, "password"),
       ...namespaces,
       secretPlace: `the Secret ${secretNameOf(user)}`,
       changeCommand: editCommand(user.metadata),
@@ -180,7 +180,7 @@ export class KubernetesUsers implements UserHost {
     const keys = Object.keys(object.data ?? {});
     return {
       recordText: object.metadata.annotations?.[CREDENTIALS_ANNOTATION] ?? "",
-      texts: Object.fromEntries(keys.map((key) => [key, textIn(object, key)])),
+      texts: Object.fromEntries(keys.map((key) => [key, exactTextIn(object, key)])),
       owner: ownerOf(user, object),
       holds: (wanted) => isWritten(secretManifest(user, wanted, { isOwnerRefused }), object),
       object,

@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Clock } from "../../utils/clock.ts";
+import { decodeText } from "../../utils/decode-text.ts";
 import { writeDurably } from "../../utils/durable-file.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { errorCode, errorText } from "../../utils/thrown.ts";
@@ -243,7 +244,7 @@ export class AbandonedClusters {
     try {
       // The list is usually missing, and an exception every second costs more than this check.
       const exists = statSync(path, { throwIfNoEntry: false }) !== undefined;
-      return exists ? readFileSync(path, "utf8") : "";
+      return exists ? decodeText(readFileSync(path)) : "";
     } catch (error) {
       if (errorCode(error) === "ENOENT") {
         return "";

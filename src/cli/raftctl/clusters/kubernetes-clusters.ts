@@ -19,6 +19,7 @@ import type { KubeObject, ResourceKind } from "../../../operator/kube-runtime/ku
 import { ClientNodeTransport } from "../../../operator/kube-runtime/kube-transport.ts";
 import { RuntimeMetrics } from "../../../operator/kube-runtime/runtime-metrics.ts";
 import type { Clock } from "../../../utils/clock.ts";
+import { decodeText } from "../../../utils/decode-text.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { type Command, usage } from "../shell/command-line.ts";
@@ -148,7 +149,7 @@ export class KubernetesClusters {
       return Object.fromEntries(
         Object.entries(found.data ?? {}).map(([key, value]) => [
           key,
-          Buffer.from(value, "base64").toString("utf8"),
+          decodeText(Buffer.from(value, "base64")),
         ]),
       );
     } catch (error) {

@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import { decodeText } from "../../../utils/decode-text.ts";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -97,7 +98,7 @@ async function ownerAccess(
  */
 export async function readTokenFile(path: string): Promise<string | undefined> {
   try {
-    return (await readFile(path, "utf8")).trim() || undefined;
+    return decodeText(await readFile(path)).trim() || undefined;
   } catch (error) {
     if (errorCode(error) === "ENOENT") {
       return undefined;

@@ -11,7 +11,7 @@ import { RAFT_MIRRORS } from "../../../operator/kube-runtime/kube-kinds.ts";
 import { closestWord } from "../../../utils/closest-word.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { readDocuments } from "../../yaml/documents.ts";
-import { decodeText, YamlError } from "../../yaml/source-text.ts";
+import { sourceTextOf, YamlError } from "../../yaml/source-text.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { localUsesOf, notesAbout } from "./local-fields.ts";
 import { findResources, sourceOf } from "./manifest-resources.ts";
@@ -63,7 +63,7 @@ export async function readManifest(path: string, input: ManifestInput): Promise<
   const bytes = await readBytes(path, input);
   let resources: readonly Resource[];
   try {
-    resources = findResources(readDocuments(decodeText(bytes)));
+    resources = findResources(readDocuments(sourceTextOf(bytes)));
   } catch (error) {
     if (error instanceof YamlError) {
       const place = error.line === null ? name : `${name}:${error.line}`;

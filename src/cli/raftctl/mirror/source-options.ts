@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ChannelSecurity } from "../../../grpc/unary-client.ts";
 import { createClientContext, type GivenPem } from "../../../tls/client-context.ts";
+import { decodeText } from "../../../utils/decode-text.ts";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import type { KvClientOptions, Login } from "../../../etcd-client/kv-client.ts";
@@ -12,6 +13,8 @@ import { type Command, timeoutSeconds, usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import type { OptionName } from "../shell/options.ts";
 import { describeInvisibleEnds } from "../../../utils/invisible-ends.ts";
+
+const LINE_END = /\r?\n$/;
 
 /** The source's credentials have their own options, because the usual ones are for the target. */
 export const SOURCE_ADVICE: CredentialAdvice = {
@@ -76,7 +79,7 @@ function loginOf(command: Command): Login | null {
     }
     return { name: given.slice(0, colon), password: given.slice(colon + 1) };
   }
-  const [name, password] = [secretText(command, "username"), secretText(command, "password")];
+  const [name, password] = [secretText(command, "username"), passwordOf(command)];
   if (password === undefined) {
     return null;
   }
@@ -88,7 +91,7 @@ function loginOf(command: Command): Login | null {
 
 /** Returns a warning if the source's password has characters that an editor may have added. */
 export function passwordWarning(command: Command): string | null {
-  const ends = describeInvisibleEnds(secretText(command, "password") ?? "");
+  const ends = describeInvisibleEnds(passwordOf(command) ?? "");
   return ends === null
     ? null
     : `warning: the password in the source's Secret ${ends}, which is sent as part of it`;
@@ -97,7 +100,13 @@ export function passwordWarning(command: Command): string | null {
 /** Editors and `echo` add a byte order mark or a line ending, which are not part of the text. */
 function secretText(command: Command, name: string): string | undefined {
   const file = secretFile(command, name);
-  return file && new TextDecoder().decode(file.bytes).replace(/\r?\n$/, "");
+  return file && decodeText(file.bytes).replace(LINE_END, "");
+}
+
+/** A password is always read as UTF-8, because decoding it otherwise would change a login in use. */
+function passwordOf(command: Command): string | undefined {
+  const file = secretFile(command, "password");
+  return file && new TextDecoder().decode(file.bytes).replace(LINE_END, "");
 }
 
 function secretFile({ values }: Command, name: string): GivenPem | undefined {

@@ -6,6 +6,7 @@ import { tooOldText } from "../../../model/too-old.ts";
 import { NOT_DONE_TRAILER } from "../../../api/status.ts";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { isCallError } from "../../../grpc/unary-client.ts";
+import { decodeText } from "../../../utils/decode-text.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { connectionText } from "../connect/failure-texts.ts";
 import { CliError } from "../shell/cli-error.ts";
@@ -235,7 +236,7 @@ export function requirePods(asked: Asked): Asked {
 
 export async function readTokenFile(path: string): Promise<string> {
   try {
-    return (await readFile(path, "utf8")).trim();
+    return decodeText(await readFile(path)).trim();
   } catch (error) {
     if (errorCode(error) === "ENOENT") {
       throw new CliError(`--admin-token-file: no file ${path}`, EXIT_CODE.configuration, {

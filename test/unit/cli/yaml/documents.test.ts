@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { readDocuments } from "../../../../src/cli/yaml/documents.ts";
-import { decodeText, YamlError } from "../../../../src/cli/yaml/source-text.ts";
+import { sourceTextOf, YamlError } from "../../../../src/cli/yaml/source-text.ts";
 
 function read(text: string | Uint8Array): readonly unknown[] {
-  return readDocuments(decodeText(Buffer.from(text))).map(({ value }) => value);
+  return readDocuments(sourceTextOf(Buffer.from(text))).map(({ value }) => value);
 }
 
 const OPENED =

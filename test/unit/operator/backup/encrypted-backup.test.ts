@@ -36,3 +36,15 @@ it("starts no Job while the Secret or its current key is missing, and says so", 
 
   expect(world.server.get("jobs", "one-backup")).toBeNull();
 });
+
+it("starts the Job for a key that Windows PowerShell has saved as UTF-16", async () => {
+  const world = await BackupWorld.start();
+  const key = Buffer.from("\uFEFF# created: today\r\nAGE-SECRET-KEY-1TEST\r\n", "utf16le");
+  const data = { key: key.toString("base64") };
+  world.server.create("secrets", { metadata: { name: ENCRYPTION.secretName }, data });
+  world.create("one", { encryption: ENCRYPTION });
+
+  await world.backup("one");
+
+  expect(world.server.get("jobs", "one-backup")).not.toBeNull();
+});
