@@ -88,7 +88,7 @@ function rightsTable() {
 const page = [
   `<!-- Generated from ${VALUES} by scripts/gen-chart-reference.mjs: change that and run npm run gen. -->`,
   "# Values of the chart `raft-operator`",
-  "Give them with `--set NAME=VALUE` or `--values FILE` to `helm install` and `helm upgrade`. Unknown names and values are refused. Values without a default are empty or `false`. Clusters have settings [of their own](raftcluster.md).",
+  "Give them with `--set NAME=VALUE` or `--values FILE` to `helm install` and `helm upgrade`. Unknown names and values are refused. A key that is left empty gets its default, or Helm names it as missing. Values without a default are empty or `false`. Clusters have settings [of their own](raftcluster.md).",
   rowsOf(parseDocument(read(VALUES)).contents, schema, "").join("\n"),
   `\`helm show values\` also explains the usual ones: \`${[...USUAL].join("`, `")}\`.`,
 ];

@@ -78,7 +78,7 @@ workers: 4
 # Additional environment variables of the operator, as in a container's `env`.
 extraEnv: []
 
-# Requests and limits of the operator's container.
+# Requests and limits of the operator's container. To remove one of them, set it to `null`, as in `resources.limits.memory: null`.
 resources:
   requests:
     cpu: 50m

@@ -50,7 +50,7 @@ helm.sh/chart: {{ include "raft-operator.labelValue" (printf "%s-%s" .Chart.Name
 {{- define "raft-operator.podLabels" -}}
 {{- $selected := include "raft-operator.selectorLabels" . | fromYaml -}}
 {{- $common := include "raft-operator.labels" . | fromYaml -}}
-{{- merge $selected .Values.podLabels $common | toYaml -}}
+{{- merge $selected (.Values.podLabels | default dict) $common | toYaml -}}
 {{- end -}}
 
 {{/* A tag must not contain a `+`, so registries use `_`. */}}

@@ -195,7 +195,7 @@ metadata:
   name: "{{ $name }}-dashboard"
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- merge (include "raft-operator.labels" . | fromYaml) ($monitoring.dashboardLabels | default dict) | toYaml | nindent 4 }}
+    {{- merge (include "raft-operator.labels" . | fromYaml) ($monitoring.dashboardLabels | default (dict "grafana_dashboard" "1")) | toYaml | nindent 4 }}
 data:
   raftcluster.json: |-
     {{- .Files.Get "files/dashboard.json" | nindent 4 }}

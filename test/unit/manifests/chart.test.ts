@@ -1,11 +1,13 @@
-import { spawnSync } from "node:child_process";
+import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { parseAllDocuments } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
 import { repositoryPath } from "./repository.ts";
 import { findTool } from "../../../scripts/tools.mjs";
+import { isRecord, type JsonRecord } from "../../../src/utils/json.ts";
+import { sized } from "../../support/test-size.ts";
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -81,12 +83,11 @@ function parentChart(): string {
   return parent;
 }
 
-/** What Helm renders, read as the API server reads it. */
-function render(
+function runHelm(
   values: unknown = {},
   { chart = CHART, release = "demo", namespace = "raft-system", kubernetes = "1.34.0" } = {},
-): readonly Rendered[] {
-  const { status, stdout, stderr } = spawnSync(
+): SpawnSyncReturns<string> {
+  return spawnSync(
     HELM ?? "helm",
     [
       "template",
@@ -98,6 +99,11 @@ function render(
     ],
     { encoding: "utf8", input: JSON.stringify(values), maxBuffer: 64 * 1024 * 1024 },
   );
+}
+
+/** What Helm renders, read as the API server reads it. */
+function render(...given: Parameters<typeof runHelm>): readonly Rendered[] {
+  const { status, stdout, stderr } = runHelm(...given);
   expect({ status, stderr }).toEqual({ status: 0, stderr: "" });
   return parseAllDocuments(stdout, { version: "1.1" }).flatMap((document) => {
     expect(document.errors).toEqual([]);
@@ -459,4 +465,46 @@ describe.skipIf(HELM === null)("the chart (needs helm)", () => {
 
     expect(reused).toEqual(render());
   });
+});
+
+/** Returns the paths of all keys in the values, such as `image` and `image.tag`. */
+function keysOf(values: unknown): readonly string[] {
+  return Object.entries(isRecord(values) ? values : {}).flatMap(([key, value]) => [
+    key,
+    ...keysOf(value).map((inner) => `${key}.${inner}`),
+  ]);
+}
+
+function withEmptyKey(values: unknown, [key, ...inner]: readonly string[]): JsonRecord | null {
+  const others = isRecord(values) ? values : {};
+  return key === undefined ? null : { ...others, [key]: withEmptyKey(others[key], inner) };
+}
+
+describe.skipIf(HELM === null)("a key of the chart that is left empty (needs helm)", () => {
+  /** For these keys, the manual describes `null` as the way to remove the default. */
+  const REMOVABLE = /^resources\.|^podSecurityContext\.runAs(User|Group)$/;
+  const defaults: unknown = parse(readFileSync(join(CHART, "values.yaml"), "utf8"));
+  const all = keysOf(defaults).filter((key) => !REMOVABLE.test(key));
+  /** The values of these parts have an effect only if the parts are turned on. */
+  const everything = {
+    networkPolicy: { enabled: true },
+    monitoring: { podMonitor: true, serviceMonitor: true, prometheusRule: true, dashboard: true },
+  };
+  const outputs = new Map<unknown, string>();
+
+  it.each(sized({ short: ["logLevel", "podLabels", "image.tag"], full: all }))(
+    "gets its default, or an error that names it: %s",
+    (key) => {
+      const values = keysOf(everything).includes(key) ? defaults : everything;
+      const usual = outputs.get(values) ?? runHelm(values).stdout;
+      outputs.set(values, usual);
+
+      const { status, stdout, stderr } = runHelm(withEmptyKey(values, key.split(".")));
+
+      const missing = new RegExp(`missing property '${key.split(".").at(-1)}'`);
+      expect(status === 0 ? stdout : stderr).toEqual(
+        status === 0 ? usual : expect.stringMatching(missing),
+      );
+    },
+  );
 });
