@@ -38,8 +38,12 @@ describe("a start", () => {
   );
 
   it("of a node loads only the packages that it serves with", () => {
-    expect(packagesLoadedBy("src/process/run-node.ts")).toEqual(["pino"]);
+    expect(packagesLoadedBy("src/process/run-node.ts")).toEqual([
+      "@exodus/bytes/encoding-lite.js",
+      "pino",
+    ]);
     expect(packagesLoadedBy("src/process/node-process.ts")).toEqual([
+      "@exodus/bytes/encoding-lite.js",
       "prom-client",
       "protobufjs/minimal.js",
     ]);

@@ -94,7 +94,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     "model",
     "utils",
   ],
-  backup: ["model", "utils"],
+  backup: ["tls", "model", "utils"],
   mirror: ["snapshot-files/sorted-rows.ts", "state-machine", "model", "utils"],
   "key-restore": [
     "api/auth/named-tenant.ts",
@@ -112,6 +112,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   ],
   operator: [
     "backup/bucket-providers.ts",
+    "backup/encryption/key-lines.ts",
     "backup/snapshot-names.ts",
     "fairness",
     "grpc",

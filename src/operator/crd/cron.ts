@@ -17,8 +17,8 @@ interface Times {
 }
 
 /**
- * Returns the first time after `afterMs` at which a schedule is due, or null if it never is. A fixed
- * time of day is due once on the night of a clock change, even if the clocks skip or repeat it.
+ * Returns the first time after `afterMs` at which a schedule is due, or null if it never is. A
+ * fixed time of day is due once on the night of a clock change, which may skip or repeat it.
  *
  * @throws Error if the schedule or the time zone is invalid.
  */
@@ -66,6 +66,6 @@ function respellField(field: string, size: number): string {
     .replaceAll(/(?<=\/)\d+/g, (step) => String(Math.min(Number(step), size)))
     .split(",")
     .filter((item) => item !== "");
-  // The library would take */1 for a restriction, which matters if the other field for days has one.
+  // The library takes */1 for a restriction, so "0 0 */1 * MON" would be due on every day.
   return items.some((item) => /^[*?](\/1)?$/.test(item)) ? "*" : items.join(",");
 }

@@ -103,7 +103,7 @@ function secretText(command: Command, name: string): string | undefined {
   return file && decodeText(file.bytes).replace(LINE_END, "");
 }
 
-/** A password is always read as UTF-8, because decoding it otherwise would change a login in use. */
+/** A password is always read as UTF-8, because another decoding would change a login in use. */
 function passwordOf(command: Command): string | undefined {
   const file = secretFile(command, "password");
   return file && new TextDecoder().decode(file.bytes).replace(LINE_END, "");
