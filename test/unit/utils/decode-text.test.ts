@@ -29,7 +29,12 @@ describe.each([
     const { path } = await tokenFile();
     const logger = { info: () => undefined, warn: () => undefined };
     const data = { token: readFileSync(path, "base64") };
-    const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "s" }, data };
+    const secret = {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { name: "s", uid: "u", resourceVersion: "1" },
+      data,
+    };
 
     expect([
       new AdminToken({ path }, { clock: new SystemClock(), logger }).tokens().current,
