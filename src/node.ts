@@ -119,6 +119,7 @@ export class RaftNode {
       signal: options.signal,
       failsFast: options.failsFast,
       onLateResult: options.onLateResult,
+      onApplied: options.onApplied,
       premise: options.premise,
     });
     this.#parts.router.wake();

@@ -1,5 +1,5 @@
 import type { KeyValueWrite } from "../model/key-value.ts";
-import type { Command, CommandResult, StateMachine } from "../state-machine/types.ts";
+import type { Command, CommandResult, StateBatch, StateMachine } from "../state-machine/types.ts";
 import { assert } from "../utils/assert.ts";
 import { commandsText } from "../utils/failed-command.ts";
 import type { ApplyWatch } from "./apply-watch.ts";
@@ -12,14 +12,21 @@ export interface ApplyDependencies {
   readonly whyUntrusted?: (() => Error | null) | undefined;
 }
 
+interface BatchOptions {
+  readonly stateWrites: KeyValueWrite[];
+  /** True if the commands were in the log when this process started. */
+  readonly wasStored: boolean;
+  readonly isTimeUp?: StateBatch["isTimeUp"];
+}
+
 /**
  * Passes committed commands to the state machine, collects its writes in `stateWrites`, and returns
  * one result for each applied command. The state machine may stop early, so there can be fewer
- * results than commands. `wasStored` says that they were in the log when this process started.
+ * results than commands.
  */
 export async function applyCommands(
   commands: readonly Command[],
-  { stateWrites, wasStored }: { stateWrites: KeyValueWrite[]; wasStored: boolean },
+  { stateWrites, wasStored, isTimeUp }: BatchOptions,
   dependencies: ApplyDependencies,
 ): Promise<readonly CommandResult[]> {
   const [first] = commands;
@@ -36,6 +43,7 @@ export async function applyCommands(
       write: (write) => {
         stateWrites.push(write);
       },
+      isTimeUp,
     });
   } catch (cause) {
     const error = new RaftError(

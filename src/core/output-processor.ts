@@ -17,6 +17,7 @@ import type { CrashPointHook } from "../utils/crash-point.ts";
 import { andThen, type Pending } from "../utils/pending.ts";
 import type { KeyValueWrite } from "../model/key-value.ts";
 import { applyCommands } from "./apply-commands.ts";
+import type { ApplySlice } from "./apply-slice.ts";
 import type { ApplyWatch } from "./apply-watch.ts";
 import type { NodeMetrics } from "./node-metrics.ts";
 import type { NodeCrashPoint } from "./crash-points.ts";
@@ -36,7 +37,8 @@ import type { StateMarks } from "./state-marks.ts";
 
 /** Is notified of applied entries and installed snapshots, once they are on disk. */
 export interface AppliedListener {
-  applied(entries: readonly AppliedEntry[]): void;
+  /** `ticksEach` is the mean time that the state machine took for one of the commands. */
+  applied(entries: readonly AppliedEntry[], ticksEach: number): void;
   installed(index: LogIndex): void;
 }
 
@@ -54,6 +56,9 @@ export interface OutputProcessorDependencies {
   /** Applies a configuration change in the Raft algorithm. */
   readonly configuration: { applyConfChange(change: ConfChangeRequest): ConfState };
   readonly hasUnconfirmedReads: () => boolean;
+  readonly slice: ApplySlice;
+  /** Returns the last committed entries of an output to the Raft algorithm, for a later turn. */
+  readonly postpone: (entries: readonly Entry[]) => void;
   readonly listener: AppliedListener;
   /**
    * The log indexes at which a batch of committed entries must end, so that the state at exactly
@@ -74,7 +79,7 @@ export interface OutputProcessorDependencies {
  * Committed entries that are written as one batch, with the state machine's results for the
  * commands among them.
  */
-interface ApplySlice {
+interface AppliedBatch {
   readonly entries: readonly Entry[];
   /** The commands that the state machine was given. It may have stopped before the last one. */
   readonly commands: readonly Command[];
@@ -238,34 +243,41 @@ export class OutputProcessor {
    * batch. The state machine may stop before the last entry to bound the memory of a batch, and the
    * rest then follows in further batches. Without that bound, a node that ran out of memory once
    * would do so again at each start. After a crash between two batches, the applied index is that
-   * of the first batch.
+   * of the first batch. Whatever does not fit into this turn's slice of time is postponed.
    */
   applyCommittedEntries(entries: readonly Entry[]): Pending {
     return entries.length === 0 ? null : this.#applyEntries(entries);
   }
 
   async #applyEntries(committed: readonly Entry[]): Promise<void> {
-    const { clock, marks, queries } = this.#dependencies;
+    const { clock, marks, queries, slice, postpone } = this.#dependencies;
     for (let rest = committed; rest[0] !== undefined;) {
+      if (slice.isUsedUp) {
+        slice.postponed();
+        postpone(rest);
+        return;
+      }
       const reading = queries?.close() ?? null;
       if (reading !== null) {
         await reading;
       }
       const firstIndex = rest[0].index;
       const lastIndex = firstIndex <= this.#singlyThrough ? firstIndex : (marks?.next ?? Infinity);
-      const offered = firstOf(rest, lastIndex - firstIndex + 1);
+      const offered = firstOf(rest, Math.min(lastIndex - firstIndex + 1, slice.entriesMax));
       const commands = offered.filter(
         (entry) => isCommand(entry) && entry.index > this.#machineSkipThrough,
       );
       const startMs = clock.now();
       const stateWrites: KeyValueWrite[] = [];
-      const results = await this.#applyCommands(commands, stateWrites);
+      slice.beginBatch();
+      const results = await this.#applyCommands(commands, stateWrites, slice.isTimeUp);
       const next = commands[results.length];
       // The state machine may have stopped before the last command; `next` is the first command
       // that it has not applied. Write all entries before `next` in this batch, so that those that
       // are not commands (such as configuration changes) need no batch of their own.
       const entries = next === undefined ? offered : firstOf(offered, next.index - firstIndex);
-      await this.#writeSlice({ entries, commands, results, stateWrites, startMs });
+      await this.#writeApplied({ entries, commands, results, stateWrites, startMs });
+      slice.endBatch({ offered: offered.length, applied: entries.length });
       marks?.applied(firstIndex + entries.length - 1);
       queries?.open();
       rest = rest.slice(entries.length);
@@ -309,31 +321,33 @@ export class OutputProcessor {
    * Writes the commands' changes, the configuration and the applied index in one batch, then
    * answers the proposals.
    */
-  async #writeSlice(slice: ApplySlice): Promise<void> {
-    const { storage, stateMachine, peers, listener, metrics, clock, crashPoint } =
+  async #writeApplied(batch: AppliedBatch): Promise<void> {
+    const { storage, stateMachine, peers, listener, metrics, clock, crashPoint, slice } =
       this.#dependencies;
-    const last = slice.entries.at(-1);
+    const writeStartMs = clock.now();
+    const ticksEach = slice.ticksOf(writeStartMs - batch.startMs) / (batch.results.length || 1);
+    const last = batch.entries.at(-1);
     assert(last !== undefined, "a batch of committed entries holds at least one");
-    const configuration = this.#applyConfiguration(slice.entries);
+    const configuration = this.#applyConfiguration(batch.entries);
     crashPoint("node-before-apply");
-    metrics.diskTime.begin(clock.now());
+    metrics.diskTime.begin(writeStartMs);
     await storage.apply({
       appliedIndex: last.index,
       appliedTerm: last.term,
-      stateWrites: slice.stateWrites,
+      stateWrites: batch.stateWrites,
       confState: configuration?.confState ?? null,
       memberBook: configuration?.memberBook ?? null,
     });
     const endMs = clock.now();
     metrics.diskTime.end(endMs);
-    this.#observeApply((endMs - slice.startMs) / 1000);
+    this.#observeApply((endMs - batch.startMs) / 1000);
     crashPoint("node-after-apply");
     stateMachine.applied(last.index);
     if (configuration !== null) {
       peers.update(configuration.memberBook);
     }
     crashPoint("node-before-answer");
-    listener.applied(listApplied(slice));
+    listener.applied(listApplied(batch), ticksEach);
   }
 
   /**
@@ -393,9 +407,10 @@ export class OutputProcessor {
   #applyCommands(
     commands: readonly Command[],
     stateWrites: KeyValueWrite[],
+    isTimeUp?: () => boolean,
   ): Promise<readonly CommandResult[]> {
     const wasStored = (commands[0]?.index ?? 0) <= this.#singlyThrough;
-    return applyCommands(commands, { stateWrites, wasStored }, this.#dependencies);
+    return applyCommands(commands, { stateWrites, wasStored, isTimeUp }, this.#dependencies);
   }
 
   #sendAll(output: RaftOutput, isDue: (message: OutboundMessage) => boolean): void {
@@ -429,7 +444,8 @@ const REPLAY_BYTES_MAX = 8 * 1024 * 1024;
 /**
  * Returns true if a Raft output needs no write of its own before its committed entries are applied.
  * That is so if only a new commit index would be written, without fsync, and the entries reach that
- * index, because applying them stores the commit index too.
+ * index, because applying them stores the commit index too. If some are postponed, the algorithm
+ * asks for that index to be stored again.
  */
 function isCoveredByApply({ persistOps, snapshot, committedEntries }: RaftOutput): boolean {
   const { entries, hardState, commitIndex, mustSync } = persistOps;
@@ -464,7 +480,7 @@ function isCommand(entry: Entry): boolean {
  * Pairs each entry with its command's result. Entries and commands are both in log order, so one
  * pass is enough.
  */
-function listApplied({ entries, commands, results }: ApplySlice): readonly AppliedEntry[] {
+function listApplied({ entries, commands, results }: AppliedBatch): readonly AppliedEntry[] {
   let at = 0;
   return entries.map((entry) => {
     if (commands[at]?.index !== entry.index) {

@@ -51,7 +51,7 @@ export interface RaftCoreDependencies {
  *
  * 1. `processReady` returns the next output.
  * 2. `advanceAppend` reports that the output is durable, and returns what is committed as a result.
- * 3. `advanceApply` reports that the committed entries of both steps are applied.
+ * 3. `advanceApply` reports how far the committed entries of both steps are applied.
  * 4. `finish` ends the round.
  *
  * Stepping the algorithm between the first and the last of these calls throws an InvariantError,
@@ -335,6 +335,11 @@ export class RaftCore {
     );
     this.#stage = "light";
     return this.#lightOutput(ready, this.#rawNode.advanceAppend(ready), []);
+  }
+
+  /** Returns the unapplied rest of an output's committed entries, which a later output has again. */
+  postponeApply(entries: readonly Entry[]): void {
+    this.#rawNode.postponeApply(entries);
   }
 
   /** Tells the algorithm that everything up to `index` is applied and on disk. */

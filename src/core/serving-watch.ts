@@ -339,7 +339,9 @@ export class ServingWatch {
     }
     const confirmed = this.#probes.findLast(({ index }) => index !== null);
     if (core.isLeader()) {
-      return `a majority has not answered this leader for ${time}`;
+      return confirmed === undefined
+        ? `a majority has not answered this leader for ${time}`
+        : `the state machine has been behind the log for ${time}: it has applied index ${storage.appliedIndex()} of ${confirmed.index}`;
     }
     return confirmed === undefined
       ? `the leader, node ${leader}, has not answered this member for ${time}: check the leader, and the network in both directions`

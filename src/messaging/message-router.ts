@@ -1,3 +1,4 @@
+import type { ApplySlice } from "../core/apply-slice.ts";
 import type { EarlyElection } from "../core/leadership/early-election.ts";
 import type { ElectionGuard } from "../core/leadership/election-guard.ts";
 import type { LoopTasks } from "../core/loop-tasks.ts";
@@ -52,6 +53,7 @@ export interface MessageRouterDependencies {
   readonly earlyElection: Pick<EarlyElection, "admits" | "route" | "stop">;
   readonly core: RaftCore;
   readonly processor: OutputProcessor;
+  readonly slice: Pick<ApplySlice, "beginTurn" | "isUsedUp" | "hasBacklog">;
   readonly proposals: Proposals;
   readonly reads: Reads;
   readonly transfers: LeadershipTransfers;
@@ -85,7 +87,8 @@ const YIELDS_EVERY = 16;
 
 /**
  * The run loop, and the only caller that steps the Raft algorithm. Each turn (iteration) steps all
- * waiting inputs, carries out one Ready completely, then lets the event loop serve its sockets.
+ * waiting inputs, carries out one Ready, then lets the event loop serve its sockets. Committed
+ * entries that it cannot apply within about one tick are left for the next turn.
  * Inputs that arrive during a turn are queued for the next Ready and share its fsync, unless they
  * need nothing from the disk and can be stepped during the sync.
  *
@@ -217,6 +220,7 @@ export class MessageRouter {
       while (!this.#isStopping) {
         this.#turnSinceMs = this.#dependencies.clock.now();
         this.#wakeUp.clear();
+        this.#dependencies.slice.beginTurn();
         countTurn();
         const isTick = this.#ticks.isDue;
         this.routeWaiting();
@@ -287,8 +291,10 @@ export class MessageRouter {
     if (transfers.isAnyPending || this.#configChanges.length > 0) {
       this.#routeAdminRequests();
     }
-    this.#forwarded.routeWaiting();
-    this.#proposalRouter.routeProposals();
+    if (this.#takesProposals) {
+      this.#forwarded.routeWaiting();
+      this.#proposalRouter.routeProposals();
+    }
     this.#routeReads();
   }
 
@@ -376,7 +382,7 @@ export class MessageRouter {
    * `docs/decisions/syncs.md` has the safety argument.
    */
   async #workDuringSync(writing: Promise<unknown>): Promise<void> {
-    const { core, storage, yieldToIo } = this.#dependencies;
+    const { core, storage, slice, yieldToIo } = this.#dependencies;
     const applies = storage.appliesDuringSync === true;
     let isWritten = false;
     const end = (): void => {
@@ -390,7 +396,7 @@ export class MessageRouter {
       for (let count = 1; mayGoOn(); count += 1) {
         this.#wakeUpDuringSync.clear();
         this.#routeDuringSync();
-        const output = core.processDuringSync({ applies });
+        const output = core.processDuringSync({ applies: applies && !slice.isUsedUp });
         if (output !== null) {
           await this.#process(output);
           this.#advanceApply(output);
@@ -424,7 +430,7 @@ export class MessageRouter {
       this.#inbox.shift();
       this.routeMessage(next);
     }
-    if (!core.isLeader()) {
+    if (!core.isLeader() && this.#takesProposals) {
       this.#proposalRouter.routeProposals();
     }
     this.#routeReads();
@@ -471,6 +477,15 @@ export class MessageRouter {
     }
   }
 
+  /**
+   * While committed entries wait to be applied, proposals stay in their queues, where they are
+   * limited and can expire. In the log, they would outlive their callers, whose retries would make
+   * the backlog grow faster than it is applied.
+   */
+  get #takesProposals(): boolean {
+    return !this.#dependencies.slice.hasBacklog;
+  }
+
   get #isReadRoundDue(): boolean {
     return this.#dependencies.reads.isRoundDue && !this.#areReadsHeld;
   }
@@ -488,9 +503,10 @@ export class MessageRouter {
   }
 
   #advanceApply(output: RaftOutput): void {
-    const appliedIndex = output.committedEntries.at(-1)?.index ?? output.snapshot?.metadata.index;
-    if (appliedIndex !== undefined) {
-      this.#dependencies.core.advanceApply(appliedIndex);
+    const { core, storage } = this.#dependencies;
+    if (output.committedEntries.length > 0 || output.snapshot !== null) {
+      // Some of the output's entries may have been postponed.
+      core.advanceApply(storage.appliedIndex());
     }
   }
 

@@ -1,3 +1,4 @@
+import { ApplySlice } from "../core/apply-slice.ts";
 import { EarlyElection } from "../core/leadership/early-election.ts";
 import { ElectionGuard } from "../core/leadership/election-guard.ts";
 import { LoopTasks } from "../core/loop-tasks.ts";
@@ -192,7 +193,10 @@ export function createNodeParts(
     logger,
     metrics,
   });
+  const slice = new ApplySlice(options, { clock });
   const processor = new OutputProcessor({
+    slice,
+    postpone: (entries) => core.postponeApply(entries),
     onLogSynced: (sync) => slowDisk.synced(sync),
     marks,
     queries,
@@ -244,6 +248,7 @@ export function createNodeParts(
       earlyElection,
       core,
       processor,
+      slice,
       observer,
       replication: new StalledReplication(config, { core, storage, logger }),
       peers,
@@ -327,8 +332,8 @@ function createListener(
     }
   };
   return {
-    applied: (entries) => {
-      proposals.applied(entries);
+    applied: (entries, ticksEach) => {
+      proposals.applied(entries, ticksEach);
       reads.applied(storage.appliedIndex());
       observeConfiguration();
     },

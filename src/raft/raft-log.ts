@@ -59,6 +59,8 @@ export class RaftLog {
   #isApplyingPaused = false;
   /** True while the next entry to apply is damaged on disk and waits to be repaired. */
   #isNextDamaged = false;
+  /** The entries that the application has postponed, so that they need not be read again. */
+  #postponed = NO_ENTRIES;
 
   constructor(
     options: RaftLogOptions,
@@ -267,6 +269,7 @@ export class RaftLog {
     );
     this.committed = index;
     this.isStateMissing = false;
+    this.#postponed = NO_ENTRIES;
     this.unstable.restore(snapshot);
   }
 
@@ -282,6 +285,9 @@ export class RaftLog {
   nextCommittedEntries(allowUnstable: boolean): readonly Entry[] {
     if (!this.hasNextCommittedEntries(allowUnstable)) {
       return NO_ENTRIES;
+    }
+    if (this.#postponed.length > 0) {
+      return this.#postponed;
     }
     const page = this.slice(
       { low: this.applying + 1, high: this.#maxAppliable(allowUnstable) + 1 },
@@ -320,6 +326,7 @@ export class RaftLog {
     if (last === undefined) {
       return;
     }
+    this.#postponed = NO_ENTRIES;
     const bytes = entryBytesOfAll(entries);
     this.#pages.push({
       lastIndex: last.index,
@@ -331,6 +338,29 @@ export class RaftLog {
     this.#isApplyingPaused =
       this.#applyingBytes >= this.#maxApplyingBytes ||
       last.index < this.#maxAppliable(allowUnstable);
+  }
+
+  /**
+   * Takes back `entries`, which must be the end of the batch that was handed out last. They are
+   * handed out again after the next call of `appliedTo`.
+   */
+  postpone(entries: readonly Entry[]): void {
+    const page = this.#pages.pop();
+    assert(
+      page !== undefined && page.lastIndex === entries.at(-1)?.index,
+      "only the last entries that were handed out can be postponed, which end at {}",
+      this.applying,
+    );
+    const bytes = entryBytesOfAll(entries);
+    this.applying -= entries.length;
+    this.#applyingBytes -= bytes;
+    this.#pages.push({
+      lastIndex: this.applying,
+      bytes: page.bytes - bytes,
+      payloadBytes: page.payloadBytes - payloadBytesOfAll(entries),
+    });
+    this.#postponed = entries;
+    this.#isApplyingPaused = true;
   }
 
   /**

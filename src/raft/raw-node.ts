@@ -106,7 +106,7 @@ const TERMLESS_TYPES: ReadonlySet<Message["type"]> = new Set(["propose", "readIn
  *   advanceApply()
  *
  * One Ready is outstanding at a time. `readyToAppend` and `readyDuringSync` are an addition, which
- * lets the host go on while the log is being synced.
+ * lets the host go on while the log is being synced, and so is `postponeApply`.
  */
 export class RawNode {
   readonly #raft: Raft;
@@ -468,6 +468,19 @@ export class RawNode {
     const { applying } = this.#raft.log;
     assert(index <= applying, "applied {}, but only {} was handed out", index, applying);
     appliedTo(this.#raft, index);
+  }
+
+  /**
+   * Returns the last of the committed entries that were handed out, because the host has no time to
+   * apply them now. It must do so before it takes further entries, and gets them again after its
+   * next `advanceApplyTo`. A snapshot may replace them meanwhile.
+   */
+  postponeApply(entries: readonly Entry[]): void {
+    const { log } = this.#raft;
+    log.postpone(entries);
+    // The host may have relied on these entries to store the commit index. A later change of
+    // membership must not be stored without that index, so it is reported again.
+    this.#hardState = { ...this.#hardState, commit: log.applying };
   }
 
   status(): RaftStatus {

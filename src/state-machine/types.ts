@@ -71,6 +71,11 @@ export type CommandRejection =
  */
 export interface StateBatch {
   write(write: KeyValueWrite): void;
+  /**
+   * Returns true once the node has applied commands for about one tick. A machine should ask after
+   * each command and then stop early, because the node sends no heartbeats until `apply` ends.
+   */
+  readonly isTimeUp?: (() => boolean) | undefined;
 }
 
 /** The node's store, as a state machine sees it. */
@@ -167,12 +172,12 @@ export interface StateMachine {
    * writes and the applied index become visible together, in one atomic step. Results must be in
    * the order of the commands.
    *
-   * A machine may stop early if the batch needs too much memory, but it must apply at least one
-   * command. It then returns only the results of the applied commands and must not have done
-   * anything for the others. The caller writes the batch, calls `applied` with an index below that
-   * of the first remaining command, and calls `apply` again with the rest and a new batch. Members
-   * may stop at different commands, so this must not affect results or rows. A machine may also
-   * always apply all commands.
+   * A machine may stop early if the batch needs too much memory or `batch.isTimeUp`, but it must
+   * apply at least one command. It then returns only the results of the applied commands and must
+   * not have done anything for the others. The caller writes the batch, calls `applied` with an
+   * index below that of the first remaining command, and later calls `apply` from that command on
+   * with a new batch. Members may stop at different commands, so this must not affect results or
+   * rows. A machine may also always apply all commands.
    *
    * An exception means a bug or a broken store and stops the node; a refused command is a
    * `rejected` result.

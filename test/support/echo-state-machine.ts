@@ -23,6 +23,8 @@ export class EchoStateMachine implements StateMachine {
   readonly appliedIndexes: LogIndex[] = [];
   /** Called before each batch; may wait, or throw. */
   beforeApply: (commands: readonly Command[]) => Promise<void> | void = () => undefined;
+  /** Lets time pass after each command. With it, a batch ends once its time is up. */
+  work: ((command: string) => Promise<void> | void) | null = null;
   /** The index that it reports as durable; null: the store's own. */
   durableIndex: LogIndex | null = null;
   installedIndex: LogIndex | null = null;
@@ -44,14 +46,24 @@ export class EchoStateMachine implements StateMachine {
   async apply(commands: readonly Command[], batch: StateBatch): Promise<readonly CommandResult[]> {
     await this.beforeApply(commands);
     this.batchCount += 1;
-    return commands.slice(0, this.batchCommandsMax).map((command) => {
+    const results: CommandResult[] = [];
+    for (const command of commands.slice(0, this.batchCommandsMax)) {
       this.commands.push(command);
-      if (new TextDecoder().decode(command.data) === "reject") {
-        return { kind: "rejected", code: "FAILED_PRECONDITION", message: "asked to" };
+      const text = new TextDecoder().decode(command.data);
+      if (text === "reject") {
+        results.push({ kind: "rejected", code: "FAILED_PRECONDITION", message: "asked to" });
+      } else {
+        batch.write({ op: "put", key: indexKey(command.index), value: command.data });
+        results.push({ kind: "applied", result: command.data });
       }
-      batch.write({ op: "put", key: indexKey(command.index), value: command.data });
-      return { kind: "applied", result: command.data };
-    });
+      if (this.work !== null) {
+        await this.work(text);
+        if (batch.isTimeUp?.() === true) {
+          break;
+        }
+      }
+    }
+    return results;
   }
 
   applied(index: LogIndex): void {

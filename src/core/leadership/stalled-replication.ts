@@ -19,7 +19,7 @@ export interface StalledReplicationDependencies {
 export class StalledReplication {
   readonly #electionTicks: number;
   readonly #dependencies: StalledReplicationDependencies;
-  #acknowledged = 0;
+  #progress = 0;
   #stalledTicks = 0;
 
   constructor(
@@ -35,8 +35,10 @@ export class StalledReplication {
     const { core, storage, logger } = this.#dependencies;
     const isWaiting = core.isLeader() && storage.lastIndex() > storage.appliedIndex();
     const acknowledged = isWaiting ? acknowledgedByOthers(core.status()) : null;
-    this.#stalledTicks = acknowledged === this.#acknowledged ? this.#stalledTicks + 1 : 0;
-    this.#acknowledged = acknowledged ?? 0;
+    // A leader that is working through a backlog of committed entries has nothing to send.
+    const progress = acknowledged === null ? null : acknowledged + storage.appliedIndex();
+    this.#stalledTicks = progress === this.#progress ? this.#stalledTicks + 1 : 0;
+    this.#progress = progress ?? 0;
     if (this.#stalledTicks >= STALLED_TIMEOUTS_MAX * this.#electionTicks) {
       this.#stalledTicks = 0;
       logger.warn("stepping down, because the followers answer heartbeats but receive no entries");

@@ -26,6 +26,12 @@ export interface RequestOptions {
    * runs in the run loop, and must not throw.
    */
   readonly onLateResult?: ((result: CommandResult) => void) | undefined;
+  /**
+   * Is called just before a proposal resolves, with the time that this node's state machine took
+   * for each command of the same batch. That time is in ticks, and excludes writes to the disk. The
+   * callback runs in the run loop, and must not throw.
+   */
+  readonly onApplied?: ((ticks: number) => void) | undefined;
   /** The proposal fails with NOT_LEADER or PROPOSAL_DROPPED unless this is known to hold. */
   readonly premise?: Premise | undefined;
 }

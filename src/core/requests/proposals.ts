@@ -56,6 +56,7 @@ interface ProposalWaiter {
   readonly sizeBytes: number;
   readonly caller: Waiter<ProposalAnswer>;
   readonly onLateResult: LateListener | undefined;
+  readonly onApplied: ((ticks: number) => void) | undefined;
   stage: Stage;
 }
 
@@ -144,6 +145,7 @@ export class Proposals {
       readonly kind: "command" | "confChange";
       readonly data: Uint8Array;
       readonly onLateResult?: LateListener | undefined;
+      readonly onApplied?: ((ticks: number) => void) | undefined;
       readonly premise?: Premise | undefined;
     },
   ): PendingProposal {
@@ -169,6 +171,7 @@ export class Proposals {
       sizeBytes: request.data.length,
       caller,
       onLateResult: request.onLateResult,
+      onApplied: request.onApplied,
       stage: { kind: "queued" },
     };
     this.#waiters.set(sequence, waiter);
@@ -299,13 +302,14 @@ export class Proposals {
 
   /**
    * Answers the proposals whose outcome these entries decide. The entries must be in log order,
-   * applied and on disk.
+   * applied and on disk. `ticksEach` is the mean time that the state machine took for a command.
    */
-  applied(applied: readonly AppliedEntry[]): void {
+  applied(applied: readonly AppliedEntry[], ticksEach = 0): void {
     for (const { entry, result } of applied) {
       const sequence = this.#ids.sequenceOf(entry.context);
       const own = sequence === null ? undefined : this.#waiters.get(sequence);
       if (own !== undefined) {
+        own.onApplied?.(ticksEach);
         this.#settle(own, entry, result);
       } else if (sequence !== null && result !== null) {
         this.#late.get(sequence)?.listener(result);

@@ -9,6 +9,8 @@ const POLL_INTERVAL_MS = 50;
 const PAUSE_MS = 1000;
 /** The most timers that are proposed at once, so that clients' commands get their share. */
 const IN_FLIGHT_MAX = 128;
+/** A round has at most this many times as many timers as the last one. */
+const GROWTH_MAX = 2;
 const ROUND_TIMEOUT_MS = 10_000;
 
 export interface TimerFiringDependencies {
@@ -24,10 +26,15 @@ export interface TimerFiringDependencies {
 /**
  * Lets the leader propose one entry for each timer of a row machine that is due. It also proposes
  * the first stamped entry, so that an idle cluster does not leave that to a client's command.
+ *
+ * Clients' commands wait behind each round of timers. So the first round has one timer, and rounds
+ * grow only while applying them takes less than a tick. The time of the disk and the network does
+ * not count, because smaller rounds would only add to it.
  */
 export class TimerFiring implements Disposable {
   readonly #dependencies: TimerFiringDependencies;
   readonly #chore: LeaderChore;
+  #roundSize = 1;
 
   constructor(dependencies: TimerFiringDependencies) {
     this.#dependencies = dependencies;
@@ -55,13 +62,20 @@ export class TimerFiring implements Disposable {
 
   async #fireAll(): Promise<void> {
     const { node, application, clock } = this.#dependencies;
-    for (let count = IN_FLIGHT_MAX; count === IN_FLIGHT_MAX && node.isLeader();) {
+    for (let mayBeMore = true; mayBeMore && node.isLeader();) {
       const nowMs = application.nowMs();
       if (nowMs === null) {
         return;
       }
-      const due = application.rows?.dueTimers({ nowMs, limit: IN_FLIGHT_MAX }) ?? [];
-      const call = { deadlineMs: clock.now() + ROUND_TIMEOUT_MS, client: "timers" };
+      const limit = this.#roundSize;
+      // A round that fails, perhaps because its timers are too slow, is followed by a single timer.
+      this.#roundSize = 1;
+      const due = application.rows?.dueTimers({ nowMs, limit }) ?? [];
+      let ticks = 0;
+      const onApplied = (each: number): void => {
+        ticks += each;
+      };
+      const call = { deadlineMs: clock.now() + ROUND_TIMEOUT_MS, client: "timers", onApplied };
       const stamp = application.stampAt(nowMs, null);
       const outcomes = await Promise.allSettled(
         due.map(({ firing }) => node.propose(encodeStamped(stamp, firing), call)),
@@ -70,7 +84,9 @@ export class TimerFiring implements Disposable {
       if (failed !== undefined) {
         throw failed.reason;
       }
-      count = due.length;
+      const fitting = Math.floor(due.length / Math.max(ticks, 1 / GROWTH_MAX));
+      this.#roundSize = Math.max(1, Math.min(fitting, IN_FLIGHT_MAX));
+      mayBeMore = due.length === limit;
     }
   }
 }

@@ -180,7 +180,7 @@ export class KvMemory {
       { store: this.#store, cache: this.#cache, leases: this.leases, batch },
     );
     try {
-      const results = applyTo(pending, commands);
+      const results = applyTo(pending, commands, batch.isTimeUp);
       pending.finish();
       this.#pending = pending;
       this.auth.take(pending.auth);

@@ -302,6 +302,7 @@ export class KvStateMachine implements StateMachine {
         }
         const results = this.#memory.attempt(commands, {
           write: (write) => void writes.push(write),
+          isTimeUp: batch.isTimeUp,
         });
         for (const write of writes) {
           batch.write(write);

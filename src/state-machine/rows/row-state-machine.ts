@@ -238,7 +238,7 @@ class RowStateMachine implements StateMachine {
     );
     for (const command of commands) {
       results.push(rows.apply(command));
-      if (rows.isFull) {
+      if (rows.isFull || batch.isTimeUp?.() === true) {
         break;
       }
     }

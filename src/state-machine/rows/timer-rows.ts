@@ -18,6 +18,7 @@ const PRESENT: Uint8Array = Uint8Array.of(1);
 const NAME_BYTES_MAX = 1024;
 /** The latest time that a `Date` can have. */
 const TIME_MS_MAX = 8.64e15;
+const BY_TIME_START: Uint8Array = ownKey("timersByTime", 0);
 const BY_TIME_END: Uint8Array = ownKey("timersByTime", TIME_MS_MAX + 1);
 
 export interface Timer {
@@ -89,14 +90,14 @@ export function checkTimerName(name: unknown): void {
 /** Finds the timers that are due, and reads nothing while none can be. */
 export class TimerSchedule {
   /**
-   * No stored timer is earlier than this. Scans begin here, because RocksDB would otherwise step
+   * No row of `timersByTime` has a lower key. Scans begin here, because RocksDB would otherwise step
    * over all timers that were moved or have fired, again and again.
    */
-  #earliestMs = 0;
+  #firstKey: Uint8Array = BY_TIME_START;
 
   /** Forgets what is known, because the whole state was replaced. */
   reset(): void {
-    this.#earliestMs = 0;
+    this.#firstKey = BY_TIME_START;
   }
 
   /** Takes note of the rows of a batch, in key order, once they are stored. */
@@ -106,14 +107,14 @@ export class TimerSchedule {
         return;
       }
       if (value.length > 0 && key[2] === BY_TIME_END[2]) {
-        this.#earliestMs = Math.min(this.#earliestMs, readUint64(key, OWN_PREFIX_BYTES));
+        this.#firstKey = Buffer.compare(key, this.#firstKey) < 0 ? key : this.#firstKey;
         return;
       }
     }
   }
 
   mayBeDue(nowMs: number): boolean {
-    return this.#earliestMs <= nowMs;
+    return readUint64(this.#firstKey, OWN_PREFIX_BYTES) <= nowMs;
   }
 
   /** Returns the first timers that are due. */
@@ -121,13 +122,12 @@ export class TimerSchedule {
     view: Pick<KeyValueView, "scan">,
     { nowMs, limit }: { readonly nowMs: number; readonly limit: number },
   ): readonly DueTimer[] {
-    const start = ownKey("timersByTime", this.#earliestMs);
-    const rows = view.scan({ start, end: ownKey("timersByTime", nowMs + 1), limit });
-    const due = rows.map(({ key }) => ({
+    const end = ownKey("timersByTime", nowMs + 1);
+    const rows = view.scan({ start: this.#firstKey, end, limit });
+    this.#firstKey = rows[0]?.key ?? end;
+    return rows.map(({ key }) => ({
       atMs: readUint64(key, OWN_PREFIX_BYTES),
       firing: encodeFiring(key.subarray(OWN_PREFIX_BYTES + TIME_BYTES)),
     }));
-    this.#earliestMs = due[0]?.atMs ?? nowMs + 1;
-    return due;
   }
 }

@@ -223,6 +223,7 @@ export function guardBatch(batch: StateBatch): StateBatch {
       checkOwnRow(write);
       batch.write(write);
     },
+    isTimeUp: batch.isTimeUp,
   };
 }
 

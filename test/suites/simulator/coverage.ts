@@ -56,6 +56,7 @@ export const COUNTERS = [
   "stuckReplaced",
   "comparisons",
   "grayFailures",
+  "batchesCutShort",
 ] as const;
 
 export type Counter = (typeof COUNTERS)[number];
@@ -107,6 +108,7 @@ const REQUIRED: Requirements = [
 const REQUIRED_DELIVERIES = 100;
 /** Of a profile that leaves the rest out: what it is there for. */
 const REQUIRED_OF_PROFILE: Readonly<Partial<Record<Profile, Requirements>>> = {
+  "slow-syncs": [["batchesCutShort", 500]],
   restored: [
     ["leaderChanges", 1000],
     ["setBacks", 500],

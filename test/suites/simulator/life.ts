@@ -29,6 +29,7 @@ import { type Logger, SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { MemberIntegrity } from "./damage/member-integrity.ts";
 import type { SimProcess } from "./node.ts";
 import type { SimStorage, SimVolume, StorageObserver, VolumeUser } from "./disk.ts";
+import { slowDown } from "./slow-machine.ts";
 import { createTraceLogger } from "./trace-logger.ts";
 import { SimTransport } from "./transport.ts";
 import type { Simulation } from "./simulation.ts";
@@ -342,6 +343,7 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
       store: hideSessionRows(store),
     });
     const machine = new SessionStateMachine({ limits: options.sessionLimits }, { store, inner });
+    slowDown(machine, { life: this, simulation: this.#simulation });
     const transport = new SimTransport(
       {
         peer: this.process.peerAddress(nodeId),

@@ -118,6 +118,8 @@ export interface SimOptions {
   readonly disk: { readonly syncMeanUs: number; readonly slowWritePercent: number };
   /** Between two turns of a node, on average. */
   readonly turnMeanUs: number;
+  /** The share of batches of several commands that take about a tick to apply. */
+  readonly slowBatchPercent: number;
   readonly clients: ClientOptions;
   /** True: one more client reads past revisions and compacts them, and leaders sweep. */
   readonly compacts: boolean;
@@ -215,6 +217,7 @@ export function drawOptions(seed: number): SimOptions {
       slowWritePercent: random.pick([0, 0, 10, 50]),
     },
     turnMeanUs: tickUs * random.pick([0, 0, 0.001, 0.02]),
+    slowBatchPercent: 0,
     clients: {
       count: random.between(1, 5),
       thinkMeanUs: tickUs * random.pick([0.05, 0.2, 1, 3]),

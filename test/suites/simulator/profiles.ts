@@ -100,7 +100,7 @@ function applyProfile(profile: Profile, options: SimOptions, random: Random): Si
     case "reads":
       return focusOnReads(options, random);
     case "slow-syncs":
-      return focusOnSlowSyncs(options, random);
+      return slowDownBatches(focusOnSlowSyncs(options, random), random);
     case "slow-reads":
       return focusOnSlowReads(focusOnReads(options, random), random);
     case "members":
@@ -116,14 +116,18 @@ function applyProfile(profile: Profile, options: SimOptions, random: Random): Si
         voters: Math.min(options.voters, 3),
       };
     case "rows":
-      return runRows(options, random);
+      return slowDownBatches(runRows(options, random), random);
     case "definition":
-      return runDefinition(options, random);
+      return slowDownBatches(runDefinition(options, random), random);
     case "damage":
       return damageValues(options, random);
     default:
       return assertNever(profile);
   }
+}
+
+function slowDownBatches(options: SimOptions, random: Random): SimOptions {
+  return { ...options, slowBatchPercent: random.fork("batches").pick([0, 0, 0, 0, 30, 100]) };
 }
 
 function useZones(options: SimOptions, random: Random): SimOptions {

@@ -158,6 +158,7 @@ class Run {
       // The step is all.
     }
     this.#nemesis.stop();
+    this.#simulation.haveFaultsEnded = true;
   }
 
   #heal(): void {

@@ -57,6 +57,7 @@ export class Simulation {
   readonly #succeeded: ((storage: SimStorage) => void)[] = [];
   /** A majority may be lost for good: then a person must help, whatever volumes are there. */
   hasLostQuorum = false;
+  haveFaultsEnded = false;
   /** Whether members of this cluster are told to serve nobody. */
   isAbandoned: (clusterId: string) => boolean = () => false;
   /** What the cluster's first members start from. */

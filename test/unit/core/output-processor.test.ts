@@ -2,6 +2,7 @@ import { Readable } from "node:stream";
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
 import { type CrashPointHook, NO_CRASH_POINTS } from "../../../src/utils/crash-point.ts";
+import { ApplySlice } from "../../../src/core/apply-slice.ts";
 import { IncomingSnapshots } from "../../../src/core/snapshots/incoming-snapshots.ts";
 import { initialClusterState } from "../../../src/core/members/initial-cluster-state.ts";
 import { encodeMemberContext } from "../../../src/core/members/member-context.ts";
@@ -99,6 +100,8 @@ async function setUp({
     arrived: () => undefined,
   });
   const processor = new OutputProcessor({
+    slice: new ApplySlice({ tickMs: 100 }, snapshotDependencies),
+    postpone: () => events.push("postponed"),
     hasUnconfirmedReads: () => true,
     ...snapshotDependencies,
     incoming,

@@ -1,5 +1,6 @@
 import { Registry } from "prom-client";
 import { afterEach, describe, expect, it } from "vitest";
+import { ApplySlice } from "../../../src/core/apply-slice.ts";
 import { ElectionGuard } from "../../../src/core/leadership/election-guard.ts";
 import { LoopTasks } from "../../../src/core/loop-tasks.ts";
 import { FormatAgreement } from "../../../src/core/members/format-agreement.ts";
@@ -113,7 +114,10 @@ async function setUp(
     crashPoint,
     arrived: () => router.wake(),
   });
+  const slice = new ApplySlice({ tickMs: TICK_MS }, { clock });
   const processor = new OutputProcessor({
+    slice,
+    postpone: (entries) => core.postponeApply(entries),
     hasUnconfirmedReads: () => true,
     storage,
     stateMachine,
@@ -148,6 +152,7 @@ async function setUp(
       earlyElection: { admits: () => true, route: ignore, stop: ignore },
       core,
       processor,
+      slice,
       observer: { received: ignore, ticked: ignore, finished: ignore },
       replication: { tick: ignore },
       proposals,

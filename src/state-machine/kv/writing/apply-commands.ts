@@ -22,8 +22,12 @@ type Decoded =
   | { readonly kind: "command"; readonly command: KvCommand; readonly caller: Caller }
   | ({ readonly kind: "rejected" } & ProposalRefusal);
 
-/** Applies commands until the batch is full, and returns the results of those that were applied. */
-export function applyTo(batch: KvBatch, commands: readonly Command[]): readonly CommandResult[] {
+/** Applies commands until the batch is full or its time is up, and returns their results. */
+export function applyTo(
+  batch: KvBatch,
+  commands: readonly Command[],
+  isTimeUp: (() => boolean) | undefined,
+): readonly CommandResult[] {
   const results: CommandResult[] = [];
   while (results.length < commands.length) {
     const { decoded, keys } = decodeNext(commands, results.length);
@@ -39,7 +43,7 @@ export function applyTo(batch: KvBatch, commands: readonly Command[]): readonly 
           ? batch.apply(next.command, { term: entry.term, caller: next.caller })
           : next,
       );
-      if (batch.isFull) {
+      if (batch.isFull || isTimeUp?.() === true) {
         return results;
       }
     }

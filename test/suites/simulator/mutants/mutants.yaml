@@ -676,7 +676,7 @@ mutants:
           crashPoint("node-before-apply");
         after: |-
           crashPoint("node-before-apply");
-              listener.applied(listApplied(slice));
+              listener.applied(listApplied(batch), 0);
   - name: persist-error-ignored
     group: output
     rule: "a write that failed stops the node"

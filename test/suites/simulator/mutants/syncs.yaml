@@ -132,3 +132,15 @@ mutants:
           this.turnMs < this.#duringSyncMsMax
         after: |-
           this.#duringSyncMsMax > 0
+  - name: postponed-entries-skipped
+    group: sync
+    rule: "entries that a turn has no time for are applied in a later one"
+    source: "docs/architecture.md, The run loop"
+    killedBy: sim
+    profile: slow-syncs
+    edits:
+      - file: src/messaging/node-parts.ts
+        before: |-
+          postpone: (entries) => core.postponeApply(entries),
+        after: |-
+          postpone: () => undefined,
