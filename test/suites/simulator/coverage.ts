@@ -108,7 +108,6 @@ const REQUIRED: Requirements = [
 const REQUIRED_DELIVERIES = 100;
 /** Of a profile that leaves the rest out: what it is there for. */
 const REQUIRED_OF_PROFILE: Readonly<Partial<Record<Profile, Requirements>>> = {
-  "slow-syncs": [["batchesCutShort", 500]],
   restored: [
     ["leaderChanges", 1000],
     ["setBacks", 500],
@@ -119,6 +118,7 @@ const REQUIRED_OF_PROFILE: Readonly<Partial<Record<Profile, Requirements>>> = {
     ["snapshotInstalls", 200],
     ["setBacks", 100],
     ["repetitions", 3000],
+    ["batchesCutShort", 300],
     ["rulesSwitches", 200],
   ],
   definition: [

@@ -118,7 +118,7 @@ export interface SimOptions {
   readonly disk: { readonly syncMeanUs: number; readonly slowWritePercent: number };
   /** Between two turns of a node, on average. */
   readonly turnMeanUs: number;
-  /** The share of batches of several commands that take about a tick to apply. */
+  /** The share of batches of commands that take about a tick to apply. */
   readonly slowBatchPercent: number;
   readonly clients: ClientOptions;
   /** True: one more client reads past revisions and compacts them, and leaders sweep. */

@@ -1,3 +1,5 @@
+import { DEFAULT_RAFT_NODE_LIMITS } from "../../../src/node.ts";
+import { DEFAULT_RAFT_CONFIG } from "../../../src/raft/index.ts";
 import { assertNever } from "../../../src/utils/assert.ts";
 import { SESSION_LIMITS } from "../../../src/state-machine/sessions/session-table.ts";
 import { FORMAT_VERSION_STAMPS } from "../../../src/model/format-versions.ts";
@@ -127,7 +129,19 @@ function applyProfile(profile: Profile, options: SimOptions, random: Random): Si
 }
 
 function slowDownBatches(options: SimOptions, random: Random): SimOptions {
-  return { ...options, slowBatchPercent: random.fork("batches").pick([0, 0, 0, 0, 30, 100]) };
+  const slowBatchPercent = random.fork("batches").pick([0, 0, 0, 0, 30, 80]);
+  if (slowBatchPercent === 0) {
+    return options;
+  }
+  // Only busy clients, and outputs with many entries, leave something to postpone.
+  const { raft, limits, clients, tickMs } = options;
+  return {
+    ...options,
+    slowBatchPercent,
+    raft: { ...raft, maxCommittedBytesPerReady: DEFAULT_RAFT_CONFIG.maxCommittedBytesPerReady },
+    limits: { ...limits, batchEntriesMax: DEFAULT_RAFT_NODE_LIMITS.batchEntriesMax },
+    clients: { ...clients, count: 5, thinkMeanUs: 50 * tickMs },
+  };
 }
 
 function useZones(options: SimOptions, random: Random): SimOptions {

@@ -17,7 +17,7 @@ export function slowDown(
   const random = simulation.world.random(`batches-${life.process.place}-${life.number}`);
   const apply = machine.apply.bind(machine);
   machine.apply = async (commands, batch) => {
-    if (!simulation.haveFaultsEnded && commands.length > 1 && random.chance(slowBatchPercent)) {
+    if (!simulation.haveFaultsEnded && random.chance(slowBatchPercent)) {
       await life.sleep(1000 * tickMs * (0.5 + random.unit()));
     }
     const results = await apply(commands, batch);

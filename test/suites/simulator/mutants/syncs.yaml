@@ -137,7 +137,7 @@ mutants:
     rule: "entries that a turn has no time for are applied in a later one"
     source: "docs/architecture.md, The run loop"
     killedBy: sim
-    profile: slow-syncs
+    profile: rows
     edits:
       - file: src/messaging/node-parts.ts
         before: |-
