@@ -3,7 +3,7 @@
  * file. This module loads no library, so the operator and every command may import it.
  */
 import type { BucketDestination, BucketOptions } from "./buckets/bucket-destination.ts";
-import type { BucketStore, StoreSettings } from "./buckets/bucket-store.ts";
+import type { OpenStore } from "./buckets/bucket-store.ts";
 
 /** Each is also the provider's field in a destination, and the start of its options' names. */
 export const PROVIDER_NAMES = ["s3", "azure", "gcs"] as const;
@@ -25,7 +25,7 @@ interface Provider {
     readonly variables?: Readonly<Record<string, string>>;
   };
   /** Loads the provider's code, which is larger than the rest of raftctl. */
-  readonly load: () => Promise<{ readonly openStore: (settings: StoreSettings) => BucketStore }>;
+  readonly load: () => Promise<{ readonly openStore: OpenStore }>;
 }
 
 export const PROVIDERS: Readonly<Record<ProviderName, Provider>> = {
@@ -114,5 +114,5 @@ export async function openBucket(
     load(),
     import("./buckets/bucket-destination.ts"),
   ]);
-  return new shared.BucketDestination({ scheme, open: openStore }, options);
+  return await shared.BucketDestination.open({ scheme, open: openStore }, options);
 }

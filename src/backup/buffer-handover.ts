@@ -14,7 +14,7 @@ import { formatHostPort, type HostPort } from "../utils/host-port.ts";
 import { listen } from "../utils/listen.ts";
 import { pause } from "../utils/pause.ts";
 import { errorCode, errorText } from "../utils/thrown.ts";
-import { type BackupDestination, joinPieces, onePiece } from "./backup-destination.ts";
+import { type BackupDestination, joinPieces, onePiece, keysIn } from "./backup-destination.ts";
 import { BackupError } from "./backup-error.ts";
 
 const SILENCE_MAX_MS = 5000;
@@ -97,7 +97,7 @@ async function respond(
   { url = "/" }: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  const names = await disk.list("");
+  const names = await keysIn(disk, "");
   const name = names.find((one) => pathOf(one) === url);
   if (name !== undefined) {
     await pipeline(disk.read(name), response);
@@ -122,7 +122,7 @@ async function askForOffer(buffer: SharedBuffer, address: HostPort): Promise<Off
  * @throws BackupError
  */
 async function copyOffer(buffer: SharedBuffer, { address, names }: Offer): Promise<number> {
-  const own = new Set(await buffer.disk.list(""));
+  const own = new Set(await keysIn(buffer.disk, ""));
   let copied = 0;
   for (const name of names.filter((one) => !own.has(one))) {
     // The download returns null if the other archiver no longer has the file. It has then uploaded
@@ -197,7 +197,7 @@ export async function copyOffers(buffer: SharedBuffer, takeover: Takeover): Prom
     // An older pod of the continuous backup may still be running, and Kubernetes stops it once this
     // new pod is ready. Test the access to the bucket first, so that a new pod without access
     // fails here and the old pod keeps working.
-    await folder.destination.list(`${folder.key}access-check/`);
+    await keysIn(folder.destination, `${folder.key}access-check/`);
     const offer = first === "unknown" ? first : await findOffer(buffer, address, takeover);
     if (typeof offer === "object") {
       const count = await copyOffer(buffer, offer);

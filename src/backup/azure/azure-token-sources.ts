@@ -2,6 +2,7 @@
 import { parseJson, valueAt } from "../../utils/json.ts";
 import { errorText, toError } from "../../utils/thrown.ts";
 import { BackupError } from "../backup-error.ts";
+import { sourceError } from "../buckets/bucket-failure.ts";
 import {
   noCredentials,
   ProblemError,
@@ -86,7 +87,7 @@ async function fromEntra(source: EntraSource, settings: StoreSettings): Promise<
     if (failure instanceof BackupError || failure instanceof ProblemError) {
       throw failure;
     }
-    throw new ProblemError(sourceFailed(authorityHost, errorText(failure)));
+    throw sourceError(authorityHost, failure);
   }
 }
 

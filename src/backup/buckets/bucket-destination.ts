@@ -5,7 +5,7 @@ import type { ObjectCalls, Stake } from "./bucket-calls.ts";
 import { downloadObject } from "./bucket-download.ts";
 import { asBucketFailure, type FailedRequest } from "./bucket-failure.ts";
 import { BucketNetwork } from "./bucket-network.ts";
-import type { BucketStore, Page, PageRequest, StoreSettings } from "./bucket-store.ts";
+import type { BucketStore, OpenStore, Page, PageRequest, StoreSettings } from "./bucket-store.ts";
 import { uploadObject } from "./bucket-upload.ts";
 
 export interface BucketOptions extends Omit<StoreSettings, "agents"> {
@@ -31,14 +31,27 @@ export class BucketDestination implements BackupDestination, Disposable {
   readonly #signal: AbortSignal;
 
   /** @throws BackupError if a setting is wrong. */
-  constructor(
-    provider: { readonly scheme: string; readonly open: (settings: StoreSettings) => BucketStore },
+  static async open(
+    { scheme, open }: { readonly scheme: string; readonly open: OpenStore },
+    options: BucketOptions,
+  ): Promise<BucketDestination> {
+    const network = new BucketNetwork(options.environment);
+    const store = await open({ ...options, agents: network });
+    return new BucketDestination({ scheme, network, store }, options);
+  }
+
+  private constructor(
+    parts: {
+      readonly scheme: string;
+      readonly network: BucketNetwork;
+      readonly store: BucketStore;
+    },
     options: BucketOptions,
   ) {
-    this.#scheme = provider.scheme;
+    this.#scheme = parts.scheme;
     this.#options = options;
-    this.#network = new BucketNetwork(options.environment);
-    this.#store = provider.open({ ...options, agents: this.#network });
+    this.#network = parts.network;
+    this.#store = parts.store;
     const { signal } = this.#closed;
     this.#signal =
       options.signal === undefined ? signal : AbortSignal.any([signal, options.signal]);

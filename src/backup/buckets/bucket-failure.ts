@@ -11,6 +11,7 @@ import {
   problemByStatus,
   ProblemError,
   refused,
+  sourceFailed,
   temporary,
 } from "./bucket-problems.ts";
 import { withoutSecrets } from "./without-secrets.ts";
@@ -125,11 +126,8 @@ function networkProblem(chain: readonly Error[]): Problem | null {
     if (NO_ANSWER_CODES.has(code) || error.name === "TimeoutError") {
       return temporary(({ server }) => `${server} does not answer: ${errorText(error)}`);
     }
-    if (typeof code === "string" && CERTIFICATE_CODE.test(code)) {
-      return refused(
-        ({ server }) =>
-          `the certificate of ${server} is not trusted: ${errorText(error)}; if a private CA has signed it, name the file with the CA in NODE_EXTRA_CA_CERTS`,
-      );
+    if (isUntrusted(error)) {
+      return untrusted(error);
     }
     if (typeof code === "string" && PROTOCOL_CODE.test(code)) {
       // A response that is damaged on its way has the same codes.
@@ -140,6 +138,25 @@ function networkProblem(chain: readonly Error[]): Problem | null {
     }
   }
   return null;
+}
+
+function isUntrusted(error: Error): boolean {
+  return CERTIFICATE_CODE.test(String(errorCode(error)));
+}
+
+function untrusted(error: Error, source?: string): Problem {
+  return refused(
+    ({ server }) =>
+      `the certificate of ${source ?? server} is not trusted: ${errorText(error)}; if a private CA has signed it, name the file with the CA in NODE_EXTRA_CA_CERTS`,
+  );
+}
+
+/** Classifies a request for credentials that has got no response from their `source`. */
+export function sourceError(source: string, error: unknown): ProblemError {
+  const cause = error instanceof Error ? causesOf(error).find(isUntrusted) : undefined;
+  return new ProblemError(
+    cause === undefined ? sourceFailed(source, errorText(error)) : untrusted(cause, source),
+  );
 }
 
 /** Quotes the server's own explanation. Responses to HEAD requests have none. */

@@ -105,9 +105,14 @@ export interface StoreSettings {
   /** The hosts beside the provider's own that may receive tokens. */
   readonly tokenHosts: readonly string[];
   readonly environment: Environment;
-  readonly agents: BucketAgents;
+  readonly agents: BucketAgents & {
+    /** Trusts the CAs of a file instead of the usual ones. @throws BackupError REFUSED */
+    trustOnly(bundle: { readonly path: string; readonly setting: string }): void;
+  };
   readonly s3?: S3Options;
 }
+
+export type OpenStore = (settings: StoreSettings) => BucketStore | Promise<BucketStore>;
 
 export interface S3Options {
   /** True to address objects as `BUCKET.ENDPOINT/KEY` instead of `ENDPOINT/BUCKET/KEY`. */

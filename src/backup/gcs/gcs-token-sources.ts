@@ -3,6 +3,7 @@ import { Agent } from "node:http";
 import { integerAt, parseJson, textAt } from "../../utils/json.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { BackupError } from "../backup-error.ts";
+import { sourceError } from "../buckets/bucket-failure.ts";
 import { ProblemError, sourceFailed, wrongCredentials } from "../buckets/bucket-problems.ts";
 import type { BucketAgents } from "../buckets/bucket-store.ts";
 import type { Token } from "../buckets/token-cache.ts";
@@ -123,7 +124,7 @@ async function postForm(
     reply = await readReply(await sendRequest(agents, { method: "POST", url, headers, body }));
   } catch (error) {
     const isExplained = error instanceof BackupError || error instanceof ProblemError;
-    throw isExplained ? error : failed(url.origin, errorText(error));
+    throw isExplained ? error : sourceError(url.origin, error);
   }
   if (reply.status === 200) {
     return tokenIn(reply, url.origin);

@@ -16,3 +16,5 @@ export {
   S3Client,
   UploadPartCommand,
 } from "@aws-sdk/client-s3";
+export { fromIni } from "@aws-sdk/credential-provider-ini";
+export { parseKnownFiles } from "@smithy/core/config";

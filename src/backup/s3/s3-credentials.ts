@@ -1,11 +1,14 @@
 import { join } from "node:path";
+import { integerAt } from "../../utils/json.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { BackupError } from "../backup-error.ts";
-import { noCredentials, ProblemError, sourceFailed } from "../buckets/bucket-problems.ts";
+import { sourceError } from "../buckets/bucket-failure.ts";
+import { noCredentials, ProblemError, refused } from "../buckets/bucket-problems.ts";
 import { readSetting } from "../buckets/bucket-settings.ts";
 import type { Environment } from "../buckets/bucket-store.ts";
 import { readCredentialFiles } from "../buckets/credential-files.ts";
 import type { S3Client } from "./s3-client.ts";
+import type { Profile } from "./s3-profile.ts";
 
 const NAMES = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"] as const;
 
@@ -90,21 +93,37 @@ export async function credentialsIn(
  *
  * @throws BackupError, ProblemError
  */
-export async function requireCredentials(client: S3Client): Promise<void> {
+export async function requireCredentials(client: S3Client, profile: Profile): Promise<void> {
   try {
     await client.config.credentials();
   } catch (error) {
     if (error instanceof BackupError) {
       throw error;
     }
+    if (profile.fetchesCredentials) {
+      throw profileError(profile, error);
+    }
     const source =
       process.env["AWS_EC2_METADATA_DISABLED"] === "false"
         ? "this machine's metadata service"
         : SOURCES.find((name) => process.env[name] !== undefined);
-    throw new ProblemError(
-      source === undefined
-        ? noCredentials("set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
-        : sourceFailed(source, errorText(error)),
-    );
+    throw source === undefined
+      ? new ProblemError(noCredentials("set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"))
+      : sourceError(source, error);
   }
+}
+
+/** An outage of STS is retried. A program or a login is not, because it may ask the user each time. */
+function profileError({ name }: Profile, error: unknown): ProblemError {
+  const source = `the AWS profile ${name}`;
+  // This message quotes the program's arguments and output, which may hold secrets.
+  const why = errorText(error).startsWith("Command failed")
+    ? "its credential_process has failed; run that command to see why"
+    : errorText(error);
+  if (integerAt(error, "$metadata", "httpStatusCode") === 403) {
+    return new ProblemError(refused(() => `${source} is refused: ${why}`));
+  }
+  return error instanceof Error && error.name.endsWith("ProviderError")
+    ? new ProblemError(noCredentials(`${source} cannot be used: ${why}`))
+    : sourceError(source, error);
 }

@@ -4,10 +4,17 @@ import { integerAt } from "../../utils/json.ts";
 import { missing, ProblemError, unreadable } from "../buckets/bucket-problems.ts";
 import { readSetting } from "../buckets/bucket-settings.ts";
 import type { BucketStore, StoredObject, StoreSettings } from "../buckets/bucket-store.ts";
-import { DeleteObjectCommand, GetObjectCommand, HeadObjectCommand, S3Client } from "./s3-client.ts";
+import {
+  DeleteObjectCommand,
+  fromIni,
+  GetObjectCommand,
+  HeadObjectCommand,
+  S3Client,
+} from "./s3-client.ts";
 import { credentialsIn, prepareEnvironment, requireCredentials } from "./s3-credentials.ts";
 import { explainS3Error } from "./s3-errors.ts";
 import { listPage } from "./s3-listing.ts";
+import { type Profile, readProfile } from "./s3-profile.ts";
 import { S3Upload, WRITE_ID } from "./s3-upload.ts";
 
 const PARTS_MAX = 10_000;
@@ -21,9 +28,9 @@ const EXPLAINED_BY_GET: ReadonlySet<number> = new Set([301, 307, 400, 401, 403, 
  *
  * @throws BackupError
  */
-export function openStore(settings: StoreSettings): BucketStore {
+export async function openStore(settings: StoreSettings): Promise<BucketStore> {
   const { bucket: Bucket, endpoint, s3: options = {} } = settings;
-  const client = clientFor(settings);
+  const client = await clientFor(settings);
   const { checksum = getFips() === 1 ? "SHA256" : "MD5", encryption = null } = options;
   return {
     server: endpoint === null ? "AWS" : `the S3 server ${endpoint}`,
@@ -57,13 +64,16 @@ export function openStore(settings: StoreSettings): BucketStore {
   };
 }
 
-function clientFor(settings: StoreSettings): S3Client {
+async function clientFor(settings: StoreSettings): Promise<S3Client> {
   const { endpoint, environment, credentialsFolder, agents } = settings;
   prepareEnvironment(process.env);
+  const profile = await readProfile(settings);
+  trustBundle(settings, profile);
   const region =
     readSetting(environment, "AWS_REGION") ??
     readSetting(environment, "AWS_DEFAULT_REGION") ??
-    // S3 servers other than AWS have no regions, but the request signature needs one.
+    profile.region ??
+    // Most S3 servers other than AWS have no regions, but the request signature needs one.
     (endpoint === null ? null : "us-east-1");
   const mayUsePlainProxy = Boolean(environment["HTTP_PROXY"] || environment["http_proxy"]);
   const client = new S3Client({
@@ -72,6 +82,8 @@ function clientFor(settings: StoreSettings): S3Client {
     ...(credentialsFolder === null
       ? {}
       : { credentials: () => credentialsIn(credentialsFolder, environment) }),
+    // The SDK's usual search would hide why the profile has failed, and try other identities.
+    ...(profile.fetchesCredentials ? { credentials: fromIni({ profile: profile.name }) } : {}),
     forcePathStyle: endpoint !== null && settings.s3?.isVirtualHost !== true,
     // Some servers refuse the checksums that the SDK would add by default. Each uploaded part
     // gets an explicit checksum instead.
@@ -82,19 +94,35 @@ function clientFor(settings: StoreSettings): S3Client {
     ...(mayUsePlainProxy ? { expectContinueHeader: false } : {}),
     requestHandler: { httpAgent: agents.http, httpsAgent: agents.https },
   });
-  client.middlewareStack.add((next) => (request) => sendSigned(client, () => next(request)), {
-    step: "initialize",
-    priority: "high",
-  });
+  client.middlewareStack.add(
+    (next) => (request) => sendSigned(client, profile, () => next(request)),
+    {
+      step: "initialize",
+      priority: "high",
+    },
+  );
   return client;
+}
+
+function trustBundle({ environment, agents }: StoreSettings, { name, caBundle }: Profile): void {
+  const path = readSetting(environment, "AWS_CA_BUNDLE");
+  if (path !== null) {
+    agents.trustOnly({ path, setting: "AWS_CA_BUNDLE" });
+  } else if (caBundle !== null) {
+    agents.trustOnly({ path: caBundle, setting: `ca_bundle of the AWS profile ${name}` });
+  }
 }
 
 /**
  * Sends a request once there are credentials. If its failure has taught the client that this
  * machine's clock is wrong, the request is signed again with the server's time.
  */
-async function sendSigned<T>(client: S3Client, send: () => Promise<T>): Promise<T> {
-  await requireCredentials(client);
+async function sendSigned<T>(
+  client: S3Client,
+  profile: Profile,
+  send: () => Promise<T>,
+): Promise<T> {
+  await requireCredentials(client, profile);
   const offsetMs = client.config.systemClockOffset;
   try {
     return await send();

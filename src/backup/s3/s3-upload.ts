@@ -25,7 +25,7 @@ interface Target {
 /** Writes an object of one part with a single request, and a larger one as a multipart upload. */
 export class S3Upload implements Upload {
   readonly #target: Target;
-  readonly #parts: { PartNumber: number; ETag?: string; ChecksumSHA256?: string }[] = [];
+  readonly #parts: { PartNumber: number; ETag: string; ChecksumSHA256?: string }[] = [];
   #uploadId: string | undefined;
   #isConditional = true;
 
@@ -39,9 +39,12 @@ export class S3Upload implements Upload {
     const { ETag, ChecksumSHA256 } = await client.send(
       new UploadPartCommand({ ...object, ...this.#content(body), UploadId, PartNumber }),
     );
+    if (ETag === undefined) {
+      throw new ProblemError(unconfirmed);
+    }
     this.#parts[PartNumber - 1] = {
       PartNumber,
-      ...(ETag === undefined ? {} : { ETag }),
+      ETag,
       ...(ChecksumSHA256 === undefined ? {} : { ChecksumSHA256 }),
     };
   }
