@@ -72,7 +72,8 @@ export class Life {
   #admitted(site: Site): void {
     this.world.note(`${site.key.name} admits its clients`);
     for (const place of this.placesAt(site)) {
-      place.model.admitted(place);
+      const isDoubted = place.resources?.isStale === true;
+      place.model.admitted({ hasUser: place.hasUser, isDoubted });
       const password = place.resources?.secret?.texts["password"];
       const isDue = place.isDeclared && this.#declaredAtStart.get(place) === declarationOf(place);
       const isInForce = password === undefined || place.accepts(password);

@@ -12,7 +12,8 @@ export const EXCEPTIONS = {
   undeclaredUser: "A user whose RaftUser has vanished can log in until a start from old data.",
   reopenedByOwner: "The owner may reopen half a copy, another team's keys or a fenced tenant.",
   lostAccess: "Without an old member, the fences that no RaftUser records come from the backup.",
-  outdatedPassword: "A promoted standby keeps the primary's password while it doubts a chosen one.",
+  outdatedPassword:
+    "A promoted standby keeps the present password while it doubts a chosen one, if it can tell.",
   unguardedSource: "After a failover, the source is open until the mirror has fenced it.",
   movedEndedLease: "A lease that has ended but not expired can be renewed after a planned move.",
   restoredTarget: "A planned move ends the leases that its target already had at an earlier loss.",
@@ -63,6 +64,8 @@ export class TenantModel {
   readonly undeclared: Set<string> = new Set();
   /** The passwords that were no longer valid when the cluster last started from old data. */
   readonly outdated: Set<string> = new Set();
+  /** The passwords of vanished RaftUsers that the last start from old data is to end. */
+  #undeclaredAtStart: readonly string[] = [];
   /** The passwords that worked at the primary when its standby was promoted. */
   copied: readonly string[] = [];
   /** True if the tenant has been suspended ever since the cluster last started from old data. */
@@ -142,14 +145,32 @@ export class TenantModel {
   /** The cluster was restored, or created again on its volumes. */
   startedFromOldData(): void {
     this.#wasSuspended = this.isSuspended;
+    this.#undeclaredAtStart = [...this.#undeclaredAtStart, ...this.undeclared];
     moveAll(this.undeclared, this.revoked);
     for (const password of this.revoked) {
       this.outdated.add(password);
     }
   }
 
-  admitted({ hasUser }: { readonly hasUser: boolean }): void {
+  /** `isDoubted` is true if the present RaftUser's chosen password is not put in force. */
+  admitted({ hasUser, isDoubted }: Readonly<Record<"hasUser" | "isDoubted", boolean>>): void {
     this.isSuspensionDue ||= this.#wasSuspended && hasUser;
+    for (const password of isDoubted ? this.#undeclaredAtStart : []) {
+      this.#tolerate(password, this.undeclared);
+    }
+    this.#undeclaredAtStart = [];
+  }
+
+  /** Neither a backup of the primary nor the RaftUser shows that the cluster was a standby. */
+  lostDoubt(chosen: string): void {
+    this.#tolerate(chosen, this.passwords);
+  }
+
+  #tolerate(password: string, among: Set<string>): void {
+    this.#excuse("outdatedPassword");
+    this.revoked.delete(password);
+    this.outdated.delete(password);
+    among.add(password);
   }
 
   revoke(): void {

@@ -38,6 +38,12 @@ export async function restoreIntoNewCluster(
   for (const [{ model }, saved] of backup.tenants) {
     model.restoredWithoutAccess(saved);
   }
+  for (const { model, resources } of life.placesAt(site)) {
+    const chosen = resources?.chosenPassword ?? null;
+    if (resources?.isStale && chosen !== null && !resources.user.status?.copiedPassword) {
+      model.lostDoubt(chosen);
+    }
+  }
   site.createAgain(member);
   life.startFromOldData(site);
 }
