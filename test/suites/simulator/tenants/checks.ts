@@ -129,7 +129,9 @@ export function* ofMove({ name, model, source, target, message }: Move): Violati
       sentence: `${source.name} has moved to ${target.name}, but is not fenced. ${name} says: ${message}`,
     };
   }
-  if (isOldCopyOpen && message.includes("can be deleted")) {
+  // A standby that was restored from its primary's backup is another cluster to its mirrors.
+  const isOnlyCopy = source.site.wasStandby && !model.hasNewCopy;
+  if (isOldCopyOpen && !isOnlyCopy && message.includes("can be deleted")) {
     yield {
       check: "honest-mirror",
       sentence: `${source.name} is not fenced, but ${name} says: ${message}`,

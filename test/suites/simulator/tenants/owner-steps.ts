@@ -92,8 +92,11 @@ export async function reopenOnce(life: Life, place: Place): Promise<void> {
   const { world } = life;
   if ((place.model.tenant?.reasons.size ?? 0) > 0) {
     const discards = world.random.chance(30);
-    // The command refuses a tenant into which a mirror is still copying.
-    life.deleteMoves(({ target, model }) => target === place && model.isCopying);
+    // The command refuses a tenant into which a mirror is still copying. The manual also has a
+    // mirror deleted before its source is reopened, because its promotion could still complete.
+    life.deleteMoves(
+      ({ source, target, model }) => [source, target].includes(place) && model.isCopying,
+    );
     world.note(`${place.name} is reopened${discards ? " with --discard" : ""}`);
     await world.beforeLoss();
     await reopen(world, place, discards);
