@@ -90,14 +90,14 @@ interface Measurement {
   readonly diskFreeBytes: number;
   /** How many more files the file system can create; Infinity if it reports no limit. */
   readonly freeInodes: number;
+  /** The smaller of `diskBytesMax` and the size of the file system, which can grow while in use. */
+  readonly volumeBytes: number;
 }
 
 export interface SpaceWatchOptions {
   readonly path: string;
   /** The size that the folder may reach; Infinity if only the file system limits it. */
   readonly diskBytesMax: number;
-  /** The smaller of `diskBytesMax` and the size of the file system. */
-  readonly volumeBytes: number;
   /** The size of the volume's PersistentVolumeClaim, if an earlier run has stored it. */
   readonly claimBytes: number | null;
 }
@@ -158,13 +158,13 @@ export class SpaceWatch {
     { logger }: { readonly logger: Logger },
   ): Promise<SpaceWatch> {
     const { path, claimBytes } = options;
-    const marginBytes = findMargin(Math.min(options.volumeBytes, claimBytes ?? Infinity));
+    const measured = await measure(options, claimBytes);
+    const marginBytes = findMargin(Math.min(measured.volumeBytes, claimBytes ?? Infinity));
     const reserveBytes = Math.max(
       Math.min(marginBytes * RESERVE_SHARE, RESERVE_BYTES_MAX),
       Math.min(RESERVE_BYTES_MIN, marginBytes / 2),
     );
     const reserve = await SpaceReserve.find({ path, bytes: Math.floor(reserveBytes) });
-    const measured = await measure(options, claimBytes);
     const watch = new SpaceWatch(options, { logger, reserve, marginBytes, measured });
     if (await watch.#releaseReserve()) {
       watch.#measured = await measure(options, claimBytes);
@@ -182,7 +182,7 @@ export class SpaceWatch {
       this.#remeasure("ifChanged");
     }
     return {
-      volumeBytes: Math.min(this.#options.volumeBytes, this.#claimBytes ?? Infinity),
+      volumeBytes: this.#volumeBytes,
       usedBytes: this.#measured.usedBytes + this.#writtenBytes,
       freeBytes: this.#freeBytes,
       marginBytes: this.#marginBytes,
@@ -211,7 +211,7 @@ export class SpaceWatch {
     if (claimBytes === this.#claimBytes || claimBytes === this.#claimIgnored) {
       return;
     }
-    const marginBytes = findMargin(Math.min(this.#options.volumeBytes, claimBytes));
+    const marginBytes = findMargin(Math.min(this.#measured.volumeBytes, claimBytes));
     const facts = { claimBytes, usedBytes: this.#measured.usedBytes };
     if (this.#claimBytes === null && facts.usedBytes + 2 * marginBytes > claimBytes) {
       this.#claimIgnored = claimBytes;
@@ -254,6 +254,10 @@ export class SpaceWatch {
     await this.#claiming;
   }
 
+  get #volumeBytes(): number {
+    return Math.min(this.#measured.volumeBytes, this.#claimBytes ?? Infinity);
+  }
+
   get #freeBytes(): number {
     return Math.max(0, this.#measured.freeBytes - this.#writtenBytes);
   }
@@ -286,6 +290,7 @@ export class SpaceWatch {
     this.#filesMeasuredAtMs = performance.now();
     this.#measured = await measure(this.#options, this.#claimBytes);
     this.#writtenBytes -= writtenBefore;
+    this.#marginBytes = findMargin(this.#volumeBytes);
     this.#judge();
     this.#checkManifest();
     this.#checkInodes();
@@ -379,16 +384,20 @@ function findMargin(volumeBytes: number): number {
 
 async function measureFileSystem(
   path: string,
-): Promise<Pick<Measurement, "diskFreeBytes" | "freeInodes">> {
-  const { bavail, bsize, files, ffree } = await statfs(path);
-  return { diskFreeBytes: bavail * bsize, freeInodes: files > 0 ? ffree : Infinity };
+): Promise<Pick<Measurement, "diskFreeBytes" | "freeInodes"> & { readonly diskBytes: number }> {
+  const { blocks, bavail, bsize, files, ffree } = await statfs(path);
+  return {
+    diskBytes: blocks * bsize,
+    diskFreeBytes: bavail * bsize,
+    freeInodes: files > 0 ? ffree : Infinity,
+  };
 }
 
 async function measure(
   { path, diskBytesMax }: SpaceWatchOptions,
   claimBytes: number | null,
 ): Promise<Measurement> {
-  const { diskFreeBytes, freeInodes } = await measureFileSystem(path);
+  const { diskBytes, diskFreeBytes, freeInodes } = await measureFileSystem(path);
   let usedBytes = 0;
   let writeAheadLogBytes = 0;
   let manifestBytes = 0;
@@ -404,6 +413,7 @@ async function measure(
     Math.max(0, Math.min(diskBytesMax, claimBytes ?? Infinity) - usedBytes),
   );
   return {
+    volumeBytes: Math.min(diskBytesMax, diskBytes),
     fileCount: names.length,
     usedBytes,
     writeAheadLogBytes,

@@ -54,7 +54,7 @@ export async function openStore(
   const diskBytesMax = options.diskBytesMax ?? Infinity;
   const volumeBytes = Math.min(diskBytesMax, await fileSystemBytes(path));
   const spaceWatch = await SpaceWatch.start(
-    { path, diskBytesMax, volumeBytes, claimBytes: await readClaim(path) },
+    { path, diskBytesMax, claimBytes: await readClaim(path) },
     { logger },
   );
   const columns = shareMemory(memoryBudgetBytes, spaceWatch.space);

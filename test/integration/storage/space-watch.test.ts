@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
@@ -28,7 +29,7 @@ describeInPrivateSystem("the free space", import.meta.url, () => {
       mkdirSync(path);
       writeFileSync(join(path, "old"), Buffer.alloc(usedMib * MIB));
       const watch = await SpaceWatch.start(
-        { path, diskBytesMax: Infinity, volumeBytes: VOLUME_BYTES, claimBytes: null },
+        { path, diskBytesMax: Infinity, claimBytes: null },
         { logger: SILENT_LOGGER },
       );
       // The first of these creates the placeholder file, and the second measures it.
@@ -44,4 +45,20 @@ describeInPrivateSystem("the free space", import.meta.url, () => {
       expect(before - watch.space.freeBytes).toBe(isNoticed ? mib * MIB : 0);
     },
   );
+
+  it("follows a volume that grows while it is in use", async () => {
+    const path = await createTestFolder("raft-space-watch-");
+    mountForTest(["-t", "tmpfs", "-o", `size=${VOLUME_BYTES}`, "none"], path);
+    const watch = await SpaceWatch.start(
+      { path, diskBytesMax: Infinity, claimBytes: VOLUME_BYTES },
+      { logger: SILENT_LOGGER },
+    );
+
+    execFileSync("mount", ["-o", `remount,size=${512 * MIB}`, path]);
+    watch.claim(512 * MIB);
+    await watch.refresh();
+    await watch.close();
+
+    expect(watch.space).toMatchObject({ volumeBytes: 512 * MIB, marginBytes: 64 * MIB });
+  });
 });
