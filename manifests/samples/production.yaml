@@ -27,8 +27,9 @@ spec:
     limits: { memory: 2Gi }
 
   storage:
-    storageClassName: standard # CHANGE to a class of encrypted SSDs.
+    storageClassName: standard # CHANGE to a class of encrypted SSDs that allows expansion.
     size: 20Gi
+    growUpTo: 100Gi # The operator enlarges the volumes before they are full.
     retentionPolicy: { whenDeleted: Retain }
 
   # The operator replaces a member whose disk keeps failing with I/O errors.

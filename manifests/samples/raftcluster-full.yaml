@@ -21,6 +21,8 @@ spec:
   storage:
     # Size of each member's volume. You can raise it later if the StorageClass allows expansion, but volumes never shrink.
     size: 10Gi
+    # Default: none. The operator enlarges the volumes before they are full, up to this size.
+    # growUpTo: 100Gi
     # With Replace, a larger size moves the members to new volumes instead of expanding the old ones.
     # resizePolicy: Expand
     # Default: the default StorageClass. If you change it later, the members move to new volumes one at a time.

@@ -149,6 +149,15 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "[Expand the volumes](../operating/full-volumes.md#grow-the-volumes), or [keep less history](../operating/full-volumes.md#automatic-compaction).",
       ],
     },
+    RaftVolumesCannotGrow: {
+      when: "the condition `RoomToGrow` is False",
+      meaning:
+        "The volumes are about two thirds full and should [grow](../operating/full-volumes.md#grow-the-volumes), but they have reached `spec.storage.growUpTo` or cannot be expanded. Writes still work.",
+      steps: [
+        "Read the message of that condition in `kubectl describe raft NAME`.",
+        "Raise `spec.storage.growUpTo`, or [deal with volumes that cannot be expanded](../operating/full-volumes.md#volumes-that-cannot-be-expanded).",
+      ],
+    },
     RaftHistoryCompactedEarly: {
       when: "the leader has compacted history to free space within the last hour",
       numbers: "1h",
@@ -315,7 +324,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       ],
     },
     RaftBackupNotScheduled: {
-      when: "the condition `BackupsScheduled` has the reason `InvalidSchedule`",
+      when: "the condition `BackupsHealthy` has the reason `InvalidSchedule`",
       meaning:
         "A schedule or time zone in `spec.backup` is invalid, so either the backups or the trial restores do not run.",
       steps: [

@@ -639,6 +639,27 @@ export const CLUSTER_CONDITIONS: {
       },
     },
   },
+  RoomToGrow: {
+    whenTrue: "The volumes have room, or are growing.",
+    notes:
+      "A cluster on Kubernetes has this condition only if `spec.storage.growUpTo` is set, and it never affects `Ready`.",
+    reasons: {
+      True: {
+        WithinLimit: ["The volumes are less than 65 % full."],
+        Growing: ["The operator has asked for larger volumes, and waits for the storage driver."],
+      },
+      False: {
+        GrowthLimitReached: [
+          "The volumes should grow, but have reached `spec.storage.growUpTo`.",
+          "Raise that limit, or [free some space](../operating/full-volumes.md#free-some-space).",
+        ],
+        VolumesNotGrowing: [
+          "Kubernetes or the storage driver refuses to expand a volume.",
+          "Follow the message, and see [Volumes that cannot be expanded](../operating/full-volumes.md#volumes-that-cannot-be-expanded).",
+        ],
+      },
+    },
+  },
   ZonesBalanced: {
     whenTrue:
       "No zone holds a majority of the voters, or half of them where a better spread is possible.",
@@ -750,13 +771,33 @@ export const CLUSTER_CONDITIONS: {
       },
     },
   },
-  BackupsScheduled: {
-    whenTrue: "The operator starts backups on the schedule in `spec.backup`.",
+  BackupsHealthy: {
+    whenTrue: "The present cluster has a backup, and the backups in `spec.backup` succeed.",
     notes:
-      "Whether they succeed is shown in `status.backup`. A cluster has this condition only if `spec.backup` is set.",
+      "`status.backup.recoverableUntil` is the time up to which the cluster can be restored. A cluster has this condition only if `spec.backup` is set, and it never affects `Ready`.",
     reasons: {
       True: { Scheduled: ["The next backup is due at `status.backup.nextTime`."] },
       False: {
+        NoBackup: [
+          "The cluster is new, restored or recovered, or has a new destination, and its first backup has not succeeded yet. That backup starts by itself.",
+          "If this lasts, [remove the cause](../operating/backups.md#when-a-backup-fails) that the message names.",
+        ],
+        ArchiveBehind: [
+          "The continuous backup lacks more than the last five minutes.",
+          "Read the message, and see [Outages and gaps](../operating/point-in-time-recovery.md#outages-and-gaps).",
+        ],
+        BackupFailed: [
+          "The last scheduled backup failed, and none has succeeded since.",
+          "[Remove the cause](../operating/backups.md#when-a-backup-fails) that the message names.",
+        ],
+        Overdue: [
+          "A backup was due more than an hour ago, and has not started.",
+          "Check that `spec.paused` is not set, and that no earlier `RaftBackup` is unfinished.",
+        ],
+        TrialRestoreFailed: [
+          "The last trial restore failed.",
+          "Remove the cause, and run `kubectl raft trial-restore NAME`.",
+        ],
         InvalidSchedule: [
           "A schedule or time zone is invalid. The message says whether this stops the backups or only the trial restores.",
           "[Correct the schedule](../operating/backups.md#schedules).",

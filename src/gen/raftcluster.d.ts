@@ -83,6 +83,8 @@ export interface SpecFields {
   readonly storage: {
     /** The size of each volume, such as 10Gi. If you raise it, the volumes of a running cluster grow, as `resizePolicy` says. They never shrink. */
     readonly size: string;
+    /** Lets the operator enlarge the volumes by half whenever they are 65 % full, up to this size, such as 100Gi. Their StorageClass must allow expansion. The spec does not change, and `status.storage.grownTo` has the size that they have reached. If unset, volumes grow only when you raise `size`. */
+    readonly growUpTo?: string;
     /** How volumes reach a larger `size`. With Expand, or if unset, the storage driver expands them, which their StorageClass must allow. With Replace, the operator moves the members to new volumes, one at a time. */
     readonly resizePolicy?: "Expand" | "Replace";
     /** The StorageClass of the volumes. If unset, new volumes get the default StorageClass. If you change it to another class, the operator moves the members to volumes of that class, one at a time. */

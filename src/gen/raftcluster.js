@@ -161,6 +161,18 @@ export const RESOURCE_SCHEMA = {
        "whenScaled": "Delete"
       }
      },
+     "rules": [
+      {
+       "rule": "!has(self.growUpTo) || !isQuantity(self.growUpTo) || !isQuantity(self.size) || !quantity(self.growUpTo).isLessThan(quantity(self.size))",
+       "message": "spec.storage.growUpTo must be at least spec.storage.size",
+       "when": "always"
+      },
+      {
+       "rule": "!has(self.growUpTo) || !has(self.resizePolicy) || self.resizePolicy != 'Replace'",
+       "message": "spec.storage.growUpTo needs volumes that can be expanded: remove it, or remove resizePolicy Replace",
+       "when": "always"
+      }
+     ],
      "properties": {
       "size": {
        "type": "string",
@@ -170,6 +182,17 @@ export const RESOURCE_SCHEMA = {
         {
          "rule": "isQuantity(self) && quantity(self).isGreaterThan(quantity('0'))",
          "message": "spec.storage.size must be a positive quantity, such as 10Gi",
+         "when": "always"
+        }
+       ]
+      },
+      "growUpTo": {
+       "type": "string",
+       "maxLength": 32,
+       "rules": [
+        {
+         "rule": "isQuantity(self) && quantity(self).isGreaterThan(quantity('0'))",
+         "message": "spec.storage.growUpTo must be a positive quantity, such as 100Gi",
          "when": "always"
         }
        ]

@@ -146,6 +146,19 @@ groups:
             with `kubectl raft kv compact --cluster {{ $labels.raftcluster }} --namespace
             {{ $labels.namespace }}`.
           runbook_url: docs/reference/alerts.md#raftvolumefilling
+      - alert: RaftVolumesCannotGrow
+        expr: max by (namespace, raftcluster) (raft_operator_cluster_condition{condition="RoomToGrow", status="False"}) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Volumes that are filling up cannot grow
+          description: >-
+            The volumes of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} have
+            reached spec.storage.growUpTo, or cannot be expanded. The condition RoomToGrow in
+            `kubectl describe raft {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}`
+            says what to do.
+          runbook_url: docs/reference/alerts.md#raftvolumescannotgrow
       - alert: RaftHistoryCompactedEarly
         expr: increase(raft_kv_early_compactions_total[1h]) > 0
         for: 1m
@@ -364,7 +377,7 @@ groups:
             {{ $labels.namespace }}` shows no unfinished backup.
           runbook_url: docs/reference/alerts.md#raftbackupoverdue
       - alert: RaftBackupNotScheduled
-        expr: max by (namespace, raftcluster) (raft_operator_cluster_condition{condition="BackupsScheduled", status="False", reason="InvalidSchedule"}) == 1
+        expr: max by (namespace, raftcluster) (raft_operator_cluster_condition{condition="BackupsHealthy", status="False", reason="InvalidSchedule"}) == 1
         for: 5m
         labels:
           severity: warning

@@ -56,6 +56,14 @@ spec:
         - name: Phase
           type: string
           jsonPath: .status.phase
+        - name: Disk
+          type: string
+          jsonPath: .status.storage.fullest
+          description: How full the fullest volume is.
+        - name: Backup
+          type: date
+          jsonPath: .status.backup.recoverableUntil
+          description: The age of the newest state that can be restored.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
@@ -165,6 +173,11 @@ spec:
                   default:
                     size: 10Gi
                     retentionPolicy: {whenDeleted: Retain, whenScaled: Delete}
+                  x-kubernetes-validations:
+                    - rule: "!has(self.growUpTo) || !isQuantity(self.growUpTo) || !isQuantity(self.size) || !quantity(self.growUpTo).isLessThan(quantity(self.size))"
+                      message: "spec.storage.growUpTo must be at least spec.storage.size"
+                    - rule: "!has(self.growUpTo) || !has(self.resizePolicy) || self.resizePolicy != 'Replace'"
+                      message: "spec.storage.growUpTo needs volumes that can be expanded: remove it, or remove resizePolicy Replace"
                   properties:
                     size:
                       description: The size of each volume, such as 10Gi. If you raise it, the volumes of a running cluster grow, as `resizePolicy` says. They never shrink.
@@ -174,6 +187,13 @@ spec:
                       x-kubernetes-validations:
                         - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity('0'))
                           message: "spec.storage.size must be a positive quantity, such as 10Gi"
+                    growUpTo:
+                      description: Lets the operator enlarge the volumes by half whenever they are 65 % full, up to this size, such as 100Gi. Their StorageClass must allow expansion. The spec does not change, and `status.storage.grownTo` has the size that they have reached. If unset, volumes grow only when you raise `size`.
+                      type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity('0'))
+                          message: "spec.storage.growUpTo must be a positive quantity, such as 100Gi"
                     resizePolicy:
                       description: How volumes reach a larger `size`. With Expand, or if unset, the storage driver expands them, which their StorageClass must allow. With Replace, the operator moves the members to new volumes, one at a time.
                       type: string
@@ -1630,10 +1650,31 @@ spec:
                       description: This limit has the same meaning as in spec.compaction.
                       type: integer
                       format: int64
+                storage:
+                  description: The state of the members' volumes.
+                  type: object
+                  properties:
+                    fullest:
+                      description: How much of its claim the fullest member uses, such as 42%. It is about a minute old at most.
+                      type: string
+                    grownTo:
+                      description: The size that the volumes have reached through spec.storage.growUpTo, which new volumes get too. It is absent while spec.storage.size is at least as large.
+                      type: string
                 backup:
                   description: The state of the scheduled backups. It is present if spec.backup is set.
                   type: object
                   properties:
+                    recoverableUntil:
+                      description: The time up to which the present cluster can be restored from its present destination, which is the later of lastSnapshotTime and the end of the continuous backup. Later writes would be lost with the volumes. It is absent while there is no such backup.
+                      type: string
+                      format: date-time
+                    folder:
+                      description: The folder of the present cluster's backups. It is absent until the first backup there has been started.
+                      type: string
+                    lastSnapshotTime:
+                      description: The time of the state in the newest snapshot that a RaftBackup has saved in that folder.
+                      type: string
+                      format: date-time
                     schedule:
                       description: The schedule from which nextTime was computed, with its time zone.
                       type: string
@@ -1654,7 +1695,7 @@ spec:
                       type: string
                       format: date-time
                     message:
-                      description: Why no backup is planned, or why the last one failed.
+                      description: Why no backup is planned, why the present one is stuck, or why the last one failed.
                       type: string
                 archive:
                   description: The state of the continuous backup and of the trial restores. It is at most a minute old.
@@ -1855,6 +1896,19 @@ spec:
                         description: When the member last finished reading and checking all of its data. It is brought up to date whenever the status is written for another reason.
                         type: string
                         format: date-time
+                      volume:
+                        description: How full the member's volume is. It is about a minute old at most, and absent in a local cluster.
+                        type: object
+                        required: [usedBytes, capacityBytes]
+                        properties:
+                          usedBytes:
+                            description: The size of the member's files.
+                            type: integer
+                            format: int64
+                          capacityBytes:
+                            description: The capacity of the volume's claim.
+                            type: integer
+                            format: int64
                       repairedValues:
                         description: The number of damaged values that were repaired on the member's volume.
                         type: integer

@@ -122,6 +122,8 @@ export type NodeStatus =
       readonly holdsClients?: true;
       /** Why the node refuses writes for lack of disk space. Empty while there is space. */
       readonly spaceShortage: string;
+      /** The size of the node's files. It is absent if the node has no disk. */
+      readonly diskBytes?: number;
       /** The disk format that the cluster uses. It is absent if the node does not report it. */
       readonly formatVersion?: number;
       /** The highest format that this node would switch to, given its release and its limit. */
@@ -703,6 +705,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     notReadyReason: answer.notReadyReason,
     ...(answer.holdsClients ? { holdsClients: true } : {}),
     spaceShortage: answer.spaceShortage,
+    ...(answer.diskBytes === 0 ? {} : { diskBytes: number("disk_bytes", answer.diskBytes) }),
     ...(answer.formatVersionUsed === 0 ? {} : { formatVersion: answer.formatVersionUsed }),
     formatVersionMax: answer.formatVersionMax,
     formatAllowed: Math.min(answer.formatVersionMax, answer.formatVersionLimit || Infinity),

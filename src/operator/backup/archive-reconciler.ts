@@ -10,6 +10,7 @@ import {
 import { isArchiveStopped, suspensionStage } from "../crd/archive-suspension.ts";
 import type { Schedule } from "../crd/backup-schedule.ts";
 import { hasCustomMachine } from "../crd/custom-machine.ts";
+import { withRecoverableTime } from "../crd/recoverable-time.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import type { EventSubject } from "../kube-runtime/event-recorder.ts";
 import { JOBS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
@@ -235,7 +236,11 @@ export class ArchiveReconciler implements Reconciler {
       ...(before.folder !== archive.folder && withEarlier(rest.earlierArchives, before, archive)),
     };
     const ref = { kind: RAFT_CLUSTERS, namespace: metadata.namespace, name: metadata.name };
-    await this.#dependencies.client.replaceStatus(ref, { metadata, status: next }, signal);
+    await this.#dependencies.client.replaceStatus(
+      ref,
+      { metadata, status: withRecoverableTime(next) },
+      signal,
+    );
   }
 }
 

@@ -14,6 +14,7 @@ import { ArchiveReconciler } from "./archive-reconciler.ts";
 import { askArchive } from "./archive-report.ts";
 import { BackupReconciler, type BackupReconcilerDependencies } from "./backup-reconciler.ts";
 import { OwnSchedules } from "./copied-backups.ts";
+import { isReady } from "./present-folder.ts";
 import { ScheduleReconciler } from "./schedule-reconciler.ts";
 import type { StoredCluster } from "../kube-runtime/kube-types.ts";
 
@@ -24,9 +25,15 @@ function hasBackups({ spec, status }: StoredCluster): boolean {
   return Boolean(spec?.backup ?? status?.backup ?? status?.archive);
 }
 
+/** Changes when a cluster gets a new id, and when it becomes ready for its first backup. */
+function firstBackupVersion({ status = {} }: StoredCluster): string {
+  return `${status.clusterID} ${status.backup?.folder === undefined && isReady({ status })}`;
+}
+
 /**
  * The watch that triggers the backup controllers when a RaftCluster's spec changes, when a mirror
- * closes or opens it, with each phase of a restore in place, and when a trial is requested.
+ * closes or opens it, with each phase of a restore in place, when it needs its first backup, and
+ * when a trial is requested.
  * Clusters without backups trigger nothing, because each reconcile costs an API request.
  */
 const CLUSTER_SPECS = optionalWatch(RAFT_CLUSTERS, {
@@ -34,7 +41,7 @@ const CLUSTER_SPECS = optionalWatch(RAFT_CLUSTERS, {
   keeps: keeping(RAFT_CLUSTERS, (cluster) => ({ hasBackups: hasBackups(cluster) })),
   toKey: (kept) => (kept["hasBackups"] === true ? keyOf(kept) : null),
   versionOf: (cluster) =>
-    `${cluster.metadata.generation} ${closureVersion(cluster)} ${restoreVersion(cluster)} ${cluster.metadata.annotations?.[TRIAL_REQUEST]}`,
+    `${cluster.metadata.generation} ${closureVersion(cluster)} ${restoreVersion(cluster)} ${firstBackupVersion(cluster)} ${cluster.metadata.annotations?.[TRIAL_REQUEST]}`,
 });
 
 /** Triggers a cluster's schedule when any of its backups changes, even one made by hand. */

@@ -21,6 +21,13 @@ import {
 } from "../crd/names.ts";
 import { restoredFromIn } from "../crd/restored-from.ts";
 import { plainTime } from "../crd/rfc3339.ts";
+import { bytesOf } from "../crd/volume-size.ts";
+import {
+  isBelowRequest,
+  isFileSystemPending,
+  requestedBytesOf,
+  resizeClaim,
+} from "../kubernetes-host/claim-size.ts";
 import { dataClaim } from "../kubernetes-host/manifests/stateful-set.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { JOBS, RAFT_BACKUPS, VOLUME_CLAIMS } from "../kube-runtime/kube-kinds.ts";
@@ -108,7 +115,7 @@ export async function restoreSnapshot(
   if (own === undefined) {
     await createClaim(cluster, client, signal);
   }
-  await fillVolume(cluster, { ...dependencies, manifest, source }, signal);
+  await fillVolume(cluster, { ...dependencies, manifest, source, own }, signal);
   await deleteJobs(cluster, client, signal);
 }
 
@@ -231,13 +238,17 @@ async function fillVolume(
   facts: Dependencies & {
     readonly manifest: ReturnType<typeof buildRestoreJob>;
     readonly source: RestoreSource;
+    readonly own: Claim | undefined;
   },
   signal: AbortSignal,
 ): Promise<void> {
-  const { client, objects, manifest, source } = facts;
+  const { client, objects, manifest, source, own } = facts;
   const { namespace, name } = manifest.metadata;
   const ref = { kind: JOBS, namespace, name };
   const job = await client.get(ref, signal);
+  if (job === null && own !== undefined && isExpanding(own)) {
+    throw inProgress(`waiting for ${own.metadata.name} to grow, because the backup did not fit`);
+  }
   if (job === null) {
     await objects.create(cluster, { kind: JOBS, manifest }, signal);
   }
@@ -252,6 +263,13 @@ async function fillVolume(
     await client.delete(ref, { uid: job.metadata.uid, propagation: "Foreground" }, signal);
     throw inProgress(`replacing the Job ${name}, because spec.auxiliaryPods has changed`);
   }
+  const claimRef = { kind: VOLUME_CLAIMS, namespace, name: claim };
+  const size = outcome?.kind === "failed" ? sizeAfterFailure(cluster, own, outcome.message) : null;
+  if (job !== null && own !== undefined && size !== null) {
+    await resizeClaim(client, claimRef, { uid: own.metadata.uid, size, signal });
+    await client.delete(ref, { uid: job.metadata.uid, propagation: "Foreground" }, signal);
+    throw inProgress(`enlarging ${claim} to ${size}, because the backup did not fit`);
+  }
   switch (outcome?.kind) {
     case "complete": {
       const clusterId = restoredFromIn(outcome.output);
@@ -260,7 +278,6 @@ async function fillVolume(
         [RESTORED_SPEC_ANNOTATION]: restoreHashOf(cluster),
         ...(clusterId === null ? {} : { [RESTORED_FROM_ANNOTATION]: clusterId }),
       };
-      const claimRef = { kind: VOLUME_CLAIMS, namespace, name: claim };
       await client.mergePatch(claimRef, { metadata: { annotations } }, signal);
       return;
     }
@@ -284,6 +301,26 @@ async function fillVolume(
   }
 }
 
+/**
+ * Returns the size with which a failed restore is repeated, or null if it is not. Nothing says how
+ * far the volumes of a lost cluster had grown, and each attempt is downtime, so this is the limit.
+ */
+function sizeAfterFailure(
+  { spec }: RaftCluster,
+  own: Claim | undefined,
+  why: string,
+): string | null {
+  const { growUpTo = "0" } = spec.storage;
+  const requestedBytes = (own && requestedBytesOf(own)) ?? Infinity;
+  return NO_SPACE.test(why) && requestedBytes < bytesOf(growUpTo) ? growUpTo : null;
+}
+
+/** Whether the storage driver has yet to expand a volume. Its file system follows when mounted. */
+function isExpanding(claim: Claim): boolean {
+  return isBelowRequest(claim) && !isFileSystemPending(claim);
+}
+
+const NO_SPACE = /the disk is full|has no space|no space left/i;
 const NOT_YET = { code: "UNAVAILABLE", retryAfterMs: LOOK_EVERY_MS } as const;
 
 /**

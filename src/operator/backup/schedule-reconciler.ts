@@ -17,12 +17,12 @@ import { usedSettings } from "./backup-settings.ts";
 import { hasUnknownResult, type OwnSchedules } from "./copied-backups.ts";
 import { placeOf, toRaftBackup } from "./raft-backup.ts";
 import { isKeptPath } from "../../utils/kept-backups.ts";
-import { planSchedule } from "./schedule.ts";
+import { withRecoverableTime } from "../crd/recoverable-time.ts";
+import { isReady, presentFolder } from "./present-folder.ts";
+import { nameEndAt, planSchedule } from "./schedule.ts";
 import type { Schedule } from "../crd/backup-schedule.ts";
 
-/**
- * How often to check a cluster that has not been bootstrapped yet, and so has nothing to back up.
- */
+/** How often to check a cluster whose first backup cannot start yet. */
 const NOT_MADE_EVERY_MS = 60_000;
 /**
  * The longest wait between two reconciles of a cluster's backup schedule. The operator does not
@@ -84,17 +84,24 @@ export class ScheduleReconciler implements Reconciler {
       );
     });
     const nowMs = this.#nowMs();
-    const { due, status, outdated } = planSchedule(schedule, {
+    const exists = (end: string): boolean =>
+      all.some(({ metadata }) => metadata.name === `${key.name}-${end}`);
+    const hasNoPod = hasCustomMachine(cluster) || closedAs(cluster) === "target";
+    const folder = presentFolder(cluster, { schedule, clusterID, others, hasNoPod });
+    const wantsFirst = folder.needsBackup && isReady(cluster);
+    const plan = planSchedule(schedule, {
       before: cluster.status.backup,
       backups,
       others,
       isSuspended: isSuspensionInEffect(cluster),
       isMirrorTarget: backupsWait(cluster),
+      wantsFirst: wantsFirst && !exists(nameEndAt(nowMs)),
       nowMs,
     });
-    if (due !== null && !all.some(({ metadata }) => metadata.name === `${key.name}-${due}`)) {
+    const { due, outdated } = plan;
+    const status = { ...plan.status, ...(folder.needsBackup && due === null ? {} : folder.record) };
+    if (due !== null && !exists(due)) {
       // Without a pod for the continuous backup, nothing else would delete the old snapshots.
-      const hasNoPod = hasCustomMachine(cluster) || closedAs(cluster) === "target";
       const days = hasNoPod ? schedule.continuous?.days : undefined;
       const kept = days === undefined ? schedule : { ...schedule, keepDays: days };
       await this.#create(key, { schedule: kept, due }, signal);
@@ -104,6 +111,10 @@ export class ScheduleReconciler implements Reconciler {
       await this.#client.delete(ref, { uid: metadata.uid, propagation: "Background" }, signal);
     }
     await this.#write(cluster, status, signal);
+    // A first backup whose name is taken gets that of the next minute.
+    if (wantsFirst && due === null && status.nextTime !== undefined) {
+      return { requeueAfterMs: NOT_MADE_EVERY_MS };
+    }
     const nextMs = Date.parse(status.retryTime ?? status.nextTime ?? "") - nowMs;
     // Reconcile again when the next scheduled backup is due. If that time has already passed, no
     // timer is needed: the backup is waiting for an earlier RaftBackup to end or for a mirror to be
@@ -157,12 +168,12 @@ export class ScheduleReconciler implements Reconciler {
     backup: BackupScheduleStatus | undefined,
     signal: AbortSignal,
   ): Promise<void> {
-    if (isDeepStrictEqual(backup, status?.backup)) {
+    const { backup: before, ...rest } = status ?? {};
+    const next = withRecoverableTime({ ...rest, ...(backup === undefined ? {} : { backup }) });
+    if (isDeepStrictEqual(next.backup, before)) {
       return;
     }
-    const { backup: _before, ...rest } = status ?? {};
     const { namespace, name } = metadata;
-    const next = { ...rest, ...(backup === undefined ? {} : { backup }) };
     const ref = { kind: RAFT_CLUSTERS, namespace, name };
     await this.#client.replaceStatus(ref, { metadata, status: next }, signal);
   }

@@ -2,7 +2,7 @@ import { nextTime, type Schedule } from "../crd/backup-schedule.ts";
 import type { BackupScheduleStatus } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { BACKUPS_WAIT } from "../crd/closed-cluster.ts";
-import { messageOf } from "./backup-status.ts";
+import { isStuck, messageOf } from "./backup-status.ts";
 import { hasEnded, type RaftBackup } from "./raft-backup.ts";
 
 /** How many failed RaftBackups are kept, so that users can read why they failed. */
@@ -41,6 +41,8 @@ export function planSchedule(
     readonly isSuspended: boolean;
     /** Whether a mirror fills the cluster. A backup that is due then waits for the promotion. */
     readonly isMirrorTarget: boolean;
+    /** Whether the cluster's folder has no backup, and the cluster is ready for its first one. */
+    readonly wantsFirst: boolean;
     readonly nowMs: number;
   },
 ): SchedulePlan {
@@ -73,18 +75,25 @@ export function planSchedule(
   const planned = isLast && mayStart && !isDue ? retryOf(newest, schedule) : null;
   const retry = planned !== null && planned.atMs < next.ms ? planned : null;
   const dueRetry = retry !== null && retry.atMs <= nowMs ? retry.name : null;
+  const first = facts.wantsFirst && mayStart ? nameEndAt(nowMs) : null;
+  const explained = backups.find(isStuck) ?? (hasFailed ? newest : undefined);
   return {
-    due: isDue ? rfc3339(known).replaceAll(/\D/g, "").slice(0, 12) : dueRetry,
+    due: isDue ? nameEndAt(known) : (first ?? dueRetry),
     outdated,
     status: {
       schedule: text,
       nextTime: rfc3339(next.ms),
       ...(retry !== null && dueRetry === null ? { retryTime: rfc3339(retry.atMs) } : {}),
       ...last,
-      ...(hasFailed && newest !== undefined ? { message: messageOf(newest) } : {}),
+      ...(explained === undefined ? {} : { message: messageOf(explained) }),
       ...(isMirrorTarget ? { message: BACKUPS_WAIT } : {}),
     },
   };
+}
+
+/** Returns the end of the name of a backup that is due in this minute. */
+export function nameEndAt(ms: number): string {
+  return rfc3339(ms).replaceAll(/\D/g, "").slice(0, 12);
 }
 
 /** Returns when a failed backup is repeated and the end of the new name, or null if it is not. */

@@ -88,6 +88,8 @@ export interface MemberStatus {
    * up to a power of two, so that it does not change with every write.
    */
   readonly lagEntries?: number;
+  /** The operator does not write the status just because these figures have changed. */
+  readonly volume?: { readonly usedBytes: number; readonly capacityBytes: number };
   /**
    * When the member's last scrub (a check of all its data) ended. The operator does not write the
    * status just because this time has changed.
@@ -430,6 +432,11 @@ export interface AuthStatus {
 }
 
 export interface BackupScheduleStatus {
+  /** The time up to which the present cluster can be restored. See `withRecoverableTime`. */
+  readonly recoverableUntil?: string;
+  /** The present cluster's folder. It is absent until the first backup there has been started. */
+  readonly folder?: string;
+  readonly lastSnapshotTime?: string;
   /** The cron schedule from which the time of the next backup was computed. */
   readonly schedule?: string;
   readonly nextTime?: string;
@@ -593,8 +600,10 @@ export interface RaftClusterStatus {
    * its mode.
    */
   readonly auth?: AuthStatus;
+  readonly storage?: { readonly fullest?: string; readonly grownTo?: string };
   /**
-   * The state of the scheduled backups. Only the reconciler of backup schedules writes this field.
+   * The state of the scheduled backups. Apart from its `recoverableUntil`, only the reconciler of
+   * backup schedules writes this field.
    */
   readonly backup?: BackupScheduleStatus;
   /** The state of the continuous backup. Only the archive reconciler writes this field. */

@@ -1,5 +1,5 @@
 import type { RaftCluster } from "./api-types.ts";
-import { quantityValue } from "./schema.ts";
+import { bytesOf, volumeSizeOf } from "./volume-size.ts";
 
 /** The claims that the operator has asked a StatefulSet to create for new pods. */
 export interface ClaimTemplateFacts {
@@ -10,12 +10,10 @@ export interface ClaimTemplateFacts {
 }
 
 /** Whether a StatefulSet with this claim template has to be recreated for the spec. */
-export function isTemplateOutdated(
-  template: ClaimTemplateFacts,
-  { spec: { storage } }: RaftCluster,
-): boolean {
+export function isTemplateOutdated(template: ClaimTemplateFacts, cluster: RaftCluster): boolean {
+  const { storage } = cluster.spec;
   return (
     template.storageClassName !== (storage.storageClassName ?? null) ||
-    (storage.resizePolicy === "Replace" && template.bytes !== quantityValue(storage.size))
+    (storage.resizePolicy === "Replace" && template.bytes !== bytesOf(volumeSizeOf(cluster)))
   );
 }

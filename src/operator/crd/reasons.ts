@@ -164,6 +164,10 @@ export interface ClusterReasons {
   TenantRulesApplied: { True: "AllRulesApplied"; False: "TenantRuleRefused" | "UnknownTenant" };
   CertificatesLoaded: { True: "Loaded"; False: "Loading" | "SecretUnusable" };
   StorageLimited: { True: "AllUsersLimited"; False: "UsersWithoutStorageLimit" };
+  RoomToGrow: {
+    True: "WithinLimit" | "Growing";
+    False: "GrowthLimitReached" | "VolumesNotGrowing";
+  };
   ZonesBalanced: { True: "NoZoneHasMajority"; False: "MajorityInOneZone" | "HalfInOneZone" };
   DeletionProtected: {
     True: "ProtectionEnforced";
@@ -188,9 +192,18 @@ export interface ClusterReasons {
       | "Failed"
       | "EarlierRotationUnfinished";
   };
-  BackupsScheduled: {
+  BackupsHealthy: {
     True: "Scheduled";
-    False: "InvalidSchedule" | "BackupsSuspended" | "BackupsNotSupported" | "ClusterClosed";
+    False:
+      | "NoBackup"
+      | "BackupFailed"
+      | "Overdue"
+      | "ArchiveBehind"
+      | "TrialRestoreFailed"
+      | "InvalidSchedule"
+      | "BackupsSuspended"
+      | "BackupsNotSupported"
+      | "ClusterClosed";
   };
 }
 

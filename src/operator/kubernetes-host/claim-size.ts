@@ -4,6 +4,7 @@ import { claimOrdinal, podName, REQUESTED_ANNOTATION } from "../crd/names.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { describeRef, type ObjectRef, trueConditionOf } from "../kube-runtime/kube-object.ts";
 import { quantityValue } from "../crd/schema.ts";
+import { bytesOf } from "../crd/volume-size.ts";
 import { parseJson, textAt } from "../../utils/json.ts";
 import { eventsOf } from "./object-events.ts";
 import type { Claim, Pod } from "../kube-runtime/kube-types.ts";
@@ -42,7 +43,7 @@ export async function resizeClaim(
   } catch (error) {
     if (error instanceof HostError && CANNOT_EXPAND.test(error.message)) {
       throw new HostError(
-        `${describeRef(ref)} cannot be resized to ${size}: set allowVolumeExpansion: true in its StorageClass if the driver supports that; otherwise set spec.storage.resizePolicy to Replace, which moves the members to larger volumes`,
+        `${describeRef(ref)} cannot be resized to ${size}: set allowVolumeExpansion: true in its StorageClass if the driver supports that; otherwise set spec.storage.resizePolicy to Replace, without spec.storage.growUpTo, which moves the members to volumes of spec.storage.size`,
         { code: "INVALID", what: "spec.storage.size" },
         { cause: error },
       );
@@ -116,12 +117,7 @@ export async function whyNotGrowing(
   claim: Claim,
   signal: AbortSignal,
 ): Promise<GrowthProblem | null> {
-  const { spec, status } = claim;
-  const sizeOf = (resources: Readonly<Record<string, string>> | undefined): number =>
-    quantityValue(resources?.["storage"]) ?? 0;
-  const isGrowing =
-    status?.phase === "Bound" && sizeOf(status.capacity) < sizeOf(spec?.resources?.requests);
-  if (!isGrowing) {
+  if (!isBelowRequest(claim)) {
     return null;
   }
   const message = isFileSystemPending(claim)
@@ -134,6 +130,14 @@ export async function whyNotGrowing(
         message: message.slice(0, MESSAGE_LENGTH_MAX),
         needsPerson: state.endsWith("Infeasible") || IN_USE.test(message),
       };
+}
+
+/** Whether a claim has a volume that is smaller than it requests. */
+export function isBelowRequest({ spec, status }: Claim): boolean {
+  return (
+    status?.phase === "Bound" &&
+    bytesOf(status.capacity?.["storage"]) < bytesOf(spec?.resources?.requests?.["storage"])
+  );
 }
 
 function messageOf(claim: Claim, type: string): string | null {

@@ -2,9 +2,9 @@ import type { Registry } from "prom-client";
 import { MetricSet } from "../../utils/metric-set.ts";
 import type { RaftClusterStatus } from "../crd/api-types.ts";
 import { RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
-import { conditionOf, isOfKind, type KubeObject } from "../kube-runtime/kube-object.ts";
+import { isOfKind, type KubeObject } from "../kube-runtime/kube-object.ts";
 import { isArchiveStopped } from "../crd/archive-suspension.ts";
-import { closedAs, isGapOfMirror } from "../crd/closed-cluster.ts";
+import { BACKUPS_WAIT, isGapOfMirror } from "../crd/closed-cluster.ts";
 import type { StoredCluster } from "../kube-runtime/kube-types.ts";
 import { claimOrdinal } from "../crd/names.ts";
 
@@ -32,10 +32,7 @@ const GAUGES: readonly {
     name: "raft_operator_backup_next_timestamp_seconds",
     help: "When a cluster's next scheduled backup is due, in seconds since 1970; missing while backups wait for a promotion",
     read: (status) =>
-      closedAs({ status }) === "target" &&
-      conditionOf({ status }, "BackupsScheduled")?.status !== "True"
-        ? null
-        : secondsOf(status.backup?.nextTime),
+      status.backup?.message === BACKUPS_WAIT ? null : secondsOf(status.backup?.nextTime),
   },
   {
     name: "raft_operator_archive_recoverable_until_timestamp_seconds",

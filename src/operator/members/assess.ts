@@ -14,6 +14,7 @@ import type { NodeIntegrity } from "../admin/node-integrity.ts";
 import { whyNotKeepingUp } from "../admin/shortfall.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { podName } from "../crd/names.ts";
+import { volumeUseOf } from "./volume-use.ts";
 
 export interface Quorum {
   readonly voters: number;
@@ -135,9 +136,12 @@ function membersOf(facts: {
         whyUnscheduled(observation, ordinal) ??
         (ready ? null : silentMachineSentence(observation, machine)) ??
         (node?.ready === false ? node.notReadyReason : whyNotKeepingUp(member));
+      const running = own.find((one) => one.node === node);
+      const volume = running === undefined ? previous?.volume : volumeUseOf(observation, running);
       return {
         ...entry,
         ready,
+        ...(volume && { volume }),
         ...(notReadyReason === null ? {} : { notReadyReason }),
         ...(lagEntries === null ? {} : { lagEntries }),
         ...checksOf(node?.integrity, previous),

@@ -7,6 +7,7 @@ import {
 import { type ClaimTemplateFacts, isTemplateOutdated } from "../crd/claim-template.ts";
 import { activeRestore } from "../crd/restore.ts";
 import { quantityValue } from "../crd/schema.ts";
+import { volumeSizeOf } from "../crd/volume-size.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { VolumeObservation } from "../facts/host.ts";
 import { type OrdinalFacts, wantedOrdinals } from "./ordinals.ts";
@@ -35,7 +36,7 @@ export function volumeChangeOf(facts: OrdinalFacts): VolumeChange | null {
   const before = status?.replacements?.volumeChange;
   const movesClass = before?.storageClassName !== undefined || isClassChanged(facts.observation);
   const storageClassName = movesClass ? spec.storage.storageClassName : undefined;
-  const size = spec.storage.resizePolicy === "Replace" ? spec.storage.size : undefined;
+  const size = spec.storage.resizePolicy === "Replace" ? volumeSizeOf(cluster) : undefined;
   if (status?.clusterID === undefined || (storageClassName ?? size ?? before) === undefined) {
     return null;
   }

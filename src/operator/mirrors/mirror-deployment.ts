@@ -163,6 +163,6 @@ function scratchVolume(
     return { emptyDir: {} };
   }
   const storage = { ...cluster.spec.storage, ...scratch };
-  const { spec } = dataClaim({ ...cluster, spec: { ...cluster.spec, storage } });
+  const { spec } = dataClaim({ ...cluster, status: {}, spec: { ...cluster.spec, storage } });
   return { ephemeral: { volumeClaimTemplate: { spec } } };
 }

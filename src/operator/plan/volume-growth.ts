@@ -1,4 +1,4 @@
-import { volumesOfMembers } from "../verdicts/volume-growth.ts";
+import { volumesOfMembers, wantedSizeOf } from "../members/volume-use.ts";
 import type { VolumeObservation } from "../facts/host.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { quantityValue } from "../crd/schema.ts";
@@ -12,14 +12,15 @@ import type { Step } from "./step.ts";
 const ABOVE_CAPACITY_BYTES = 1024 * 1024;
 
 /**
- * Returns the step that resizes the next volume whose claim requests a different size than the
- * spec, or null if there is none.
+ * Returns the step that resizes the next volume whose claim requests a different size than it
+ * should, or null if there is none.
  */
 export function planResize(
   observation: ClusterObservation,
 ): Extract<Step, { kind: "resizeVolume" }> | null {
+  const wanted = wantedSizeOf(observation);
   for (const volume of volumesOfMembers(observation)) {
-    const size = sizeToRequest(volume, observation.cluster.spec.storage.size);
+    const size = sizeToRequest(volume, wanted);
     if (size !== null) {
       const { ordinal, uid, name } = volume;
       return { kind: "resizeVolume", ordinal, uid, name, size };

@@ -1,17 +1,23 @@
+import type { RaftCluster } from "../crd/api-types.ts";
+import { isArchiveStopped } from "../crd/archive-suspension.ts";
+import { withRecoverableTime } from "../crd/recoverable-time.ts";
 import { nextTrialTime, scheduleProblem } from "../crd/backup-schedule.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { BACKUPS_WAIT, backupsWait } from "../crd/closed-cluster.ts";
 import { closedNow } from "./closed.ts";
 import { no, yes, type VerdictOf } from "./verdict.ts";
 
+const ARCHIVE_LAG_MAX_MS = 300_000;
+const OVERDUE_MS = 3_600_000;
+
 /**
- * Computes the status condition BackupsScheduled, which says whether the backups that the spec asks
- * for will be made. Returns null if the spec asks for none.
+ * Computes the status condition BackupsHealthy, which says whether the backups that the spec asks
+ * for are being made. Returns null if the spec asks for none.
  */
 export function backupsVerdict(
   observation: ClusterObservation,
   nowMs: number,
-): VerdictOf<"BackupsScheduled"> | null {
+): VerdictOf<"BackupsHealthy"> | null {
   const { cluster, makesBackups } = observation;
   const { backup } = cluster.spec;
   if (backup === undefined) {
@@ -35,5 +41,40 @@ export function backupsVerdict(
   }
   return backup.suspend
     ? no("BackupsSuspended", "spec.backup.suspend is true: no backup is made")
-    : yes("Scheduled", "backups are made as spec.backup says; status.backup has the last ones");
+    : (whyUnhealthy(cluster, nowMs) ??
+        yes("Scheduled", "backups succeed, and status.backup.recoverableUntil has the newest"));
+}
+
+/** The messages have times instead of ages, because each change would be a write. */
+function whyUnhealthy(cluster: RaftCluster, nowMs: number): VerdictOf<"BackupsHealthy"> | null {
+  const { backup = {}, archive = {} } = withRecoverableTime(cluster.status ?? {});
+  const { recoverableUntil, nextTime, lastFailureTime = "", lastSuccessTime = "" } = backup;
+  const isArchived =
+    cluster.spec.backup?.continuous !== undefined &&
+    archive.reason !== "NotSupported" &&
+    !isArchiveStopped(archive.reason);
+  if (recoverableUntil === undefined) {
+    const why = isArchived ? archive.message : backup.message;
+    return no("NoBackup", `the present cluster has no backup yet${detail(why)}`);
+  }
+  const archivedUntil = archive.recoverableUntil ?? recoverableUntil;
+  if (isArchived && nowMs - Date.parse(archivedUntil) > ARCHIVE_LAG_MAX_MS) {
+    const message = `the continuous backup has nothing after ${archivedUntil}`;
+    return no("ArchiveBehind", `${message}${detail(archive.message)}`);
+  }
+  if (lastFailureTime > lastSuccessTime) {
+    return no("BackupFailed", `a backup failed at ${lastFailureTime}${detail(backup.message)}`);
+  }
+  if (nowMs - Date.parse(nextTime ?? "") > OVERDUE_MS) {
+    const message = `the backup that was due at ${nextTime} has not started`;
+    return no("Overdue", `${message}${detail(backup.message)}`);
+  }
+  const trial = archive.lastTrialRestore;
+  return trial?.succeeded === false
+    ? no("TrialRestoreFailed", `a trial restore failed at ${trial.time}${detail(trial.message)}`)
+    : null;
+}
+
+function detail(message = ""): string {
+  return message === "" ? "" : `: ${message}`;
 }

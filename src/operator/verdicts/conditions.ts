@@ -5,7 +5,7 @@ import { copied } from "../crd/reasons.ts";
 import { closedVerdict } from "./closed.ts";
 import { authenticatedVerdict } from "./auth-mode.ts";
 import { availableVerdict, initializedVerdict } from "./available.ts";
-import { backupsVerdict } from "./backups-scheduled.ts";
+import { backupsVerdict } from "./backups-healthy.ts";
 import { credentialsRotatedVerdict } from "./credentials-rotated.ts";
 import { dataIntactVerdict } from "./data-intact.ts";
 import { deletionProtectedVerdict } from "./deletion-protected.ts";
@@ -13,6 +13,7 @@ import { encryptedVerdict } from "./encrypted-verdict.ts";
 import { degradedVerdict, scaleBlockedVerdict, stalledVerdict } from "./problems.ts";
 import { progressingVerdict, readyVerdict } from "./ready.ts";
 import { certificatesLoadedVerdict } from "./certificates-loaded.ts";
+import { isGrowthRefusal, roomToGrowVerdict } from "./room-to-grow.ts";
 import { specSupportedVerdict } from "./spec-supported.ts";
 import { storageLimitedVerdict } from "./storage-limited.ts";
 import { zonesBalancedVerdict } from "./zones-balanced.ts";
@@ -48,15 +49,17 @@ type OptionalType =
   | "TenantRulesApplied"
   | "CertificatesLoaded"
   | "StorageLimited"
+  | "RoomToGrow"
   | "ZonesBalanced"
   | "DeletionProtected"
   | "FormatLimited"
   | "MembersTooOld"
   | "CredentialsRotated"
-  | "BackupsScheduled";
+  | "BackupsHealthy";
 
-export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
-  const { observation, nowMs } = facts;
+export function judgeConditions(allFacts: ConditionFacts): ConditionVerdicts {
+  const { observation, nowMs, failure } = allFacts;
+  const facts = isGrowthRefusal(observation, failure) ? { ...allFacts, failure: null } : allFacts;
   const { spec, status } = observation.cluster;
   const initialized = initializedVerdict(facts);
   const available = availableVerdict(facts);
@@ -83,12 +86,13 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
     TenantRulesApplied: tenantRulesVerdict(observation),
     CertificatesLoaded: certificatesLoadedVerdict(observation),
     StorageLimited: storageLimitedVerdict(observation),
+    RoomToGrow: roomToGrowVerdict(allFacts),
     ZonesBalanced: zonesBalancedVerdict(facts),
     DeletionProtected: deletionProtectedVerdict(observation),
     FormatLimited: formatLimitedVerdict(observation),
     MembersTooOld: membersTooOldVerdict(observation),
     CredentialsRotated: credentialsRotatedVerdict(observation.cluster),
-    BackupsScheduled: backupsVerdict(observation, nowMs),
+    BackupsHealthy: backupsVerdict(observation, nowMs),
   };
 }
 
@@ -134,12 +138,13 @@ export function reportConditions(
     ["TenantRulesApplied", verdicts.TenantRulesApplied],
     ["CertificatesLoaded", verdicts.CertificatesLoaded],
     ["StorageLimited", verdicts.StorageLimited],
+    ["RoomToGrow", verdicts.RoomToGrow],
     ["ZonesBalanced", verdicts.ZonesBalanced],
     ["DeletionProtected", verdicts.DeletionProtected],
     ["FormatLimited", verdicts.FormatLimited],
     ["MembersTooOld", verdicts.MembersTooOld],
     ["CredentialsRotated", verdicts.CredentialsRotated],
-    ["BackupsScheduled", verdicts.BackupsScheduled],
+    ["BackupsHealthy", verdicts.BackupsHealthy],
   ];
   const isAway = isSuspended(cluster.spec) && cluster.metadata.deletionTimestamp === undefined;
   const away = isAway ? suspendedVerdicts(observation, nowMs) : {};

@@ -24,6 +24,8 @@ import { passedRevision } from "../facts/passed-revision.ts";
 import { isSuspending } from "./suspended.ts";
 import { nextRecord } from "./tls-record.ts";
 import type { Transients } from "./transients.ts";
+import { storageStatusOf } from "../members/volume-use.ts";
+import { withRecoverableTime } from "../crd/recoverable-time.ts";
 import { secretRecords } from "./missing-secrets.ts";
 
 /** The reasons of the conditions whose messages quote why a node is not ready. */
@@ -74,6 +76,7 @@ export function computeStatus(
   const { leader, members, quorum } = assessment;
   const formatVersion = leader?.node.formatVersion;
   const passed = passedRevision(observation);
+  const storage = storageStatusOf(observation, members);
   const facts = { ...verdicts, failure };
   const judged = failure === null ? verdicts.conditions : judgeConditions(facts);
   const conditions = reportConditions(facts, judged, transients).map((condition) =>
@@ -81,7 +84,7 @@ export function computeStatus(
       ? { ...condition, message: `${condition.message}; ${context.rollWaits}` }
       : condition,
   );
-  return {
+  return withRecoverableTime({
     observedGeneration: cluster.metadata.generation,
     phase: phaseOf(verdicts, conditions),
     replicas: pods.length,
@@ -101,6 +104,7 @@ export function computeStatus(
     ),
     ...(tls === undefined ? {} : { tls }),
     ...(auth === undefined ? {} : { auth }),
+    ...(storage === undefined ? {} : { storage }),
     ...(before.backup === undefined ? {} : { backup: before.backup }),
     ...(before.archive === undefined ? {} : { archive: before.archive }),
     ...(before.earlierArchives === undefined ? {} : { earlierArchives: before.earlierArchives }),
@@ -130,7 +134,7 @@ export function computeStatus(
     ...(abandoned === undefined ? {} : { abandoned }),
     ...(maySkipOrdinals(observation) ? { supportsStartOrdinal: true } : {}),
     conditions,
-  };
+  });
 }
 
 /**
@@ -207,20 +211,22 @@ export function differsMaterially(
  * Returns the status without the parts that do not justify a write: undefined fields, the
  * transition times, which follow from the rest, the operator's heartbeat, which has its own
  * schedule, and the times of the members' last data checks, which can wait for the next heartbeat.
- * So can the reasons why members are not ready, and the measurements in them, which differ in every
- * reconcile.
+ * So can the use of the volumes, the reasons why members are not ready, and the measurements in
+ * them, which differ in every reconcile.
  */
 function comparable(status: RaftClusterStatus): unknown {
-  const { conditions = [], operator: _seen, ...rest } = status;
+  const { conditions = [], operator: _seen, storage, ...rest } = status;
   const lasting = conditions.map(({ lastTransitionTime: _time, ...condition }) =>
     QUOTING_NODES.has(condition.reason)
       ? { ...condition, message: condition.message.replaceAll(MEASUREMENT, "") }
       : condition,
   );
   const members = status.members?.map(
-    ({ lastScrubTime: _time, notReadyReason: _reason, ...member }) => member,
+    ({ lastScrubTime: _time, notReadyReason: _reason, volume: _use, ...member }) => member,
   );
-  const plain: unknown = JSON.parse(JSON.stringify({ ...rest, members, conditions: lasting }));
+  const plain: unknown = JSON.parse(
+    JSON.stringify({ ...rest, grownTo: storage?.grownTo, members, conditions: lasting }),
+  );
   return plain;
 }
 

@@ -21,12 +21,13 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
   "Authenticated",
   "SpecSupported",
   "StorageLimited",
+  "RoomToGrow",
   "UsersDeclared",
   "TenantRulesApplied",
   "DeletionProtected",
   "FormatLimited",
   "MembersTooOld",
-  "BackupsScheduled",
+  "BackupsHealthy",
   "CertificatesLoaded",
 ]);
 
@@ -65,7 +66,7 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
  * They cause a warning event even if the condition is new.
  */
 const NEEDS_ACTION =
-  /^Certificate|^FormatLimit|^AuthModeRefused$|^AuthNotEnforced$|^KeyValueOnly$|^AnonymousClients$|^UsersWithoutRaftUser$|^TenantRuleRefused$|^UnknownTenant$|^UsersWithoutStorageLimit$|^MajorityInOneZone$|^HalfInOneZone$|^ProtectionNotEnforced$|^InvalidSchedule$|^BackupsNotSupported$/;
+  /^Certificate|^FormatLimit|^AuthModeRefused$|^AuthNotEnforced$|^KeyValueOnly$|^AnonymousClients$|^UsersWithoutRaftUser$|^TenantRuleRefused$|^UnknownTenant$|^UsersWithoutStorageLimit$|^MajorityInOneZone$|^HalfInOneZone$|^ProtectionNotEnforced$|^InvalidSchedule$|^BackupsNotSupported$|^BackupFailed$|^Overdue$|^ArchiveBehind$|^TrialRestoreFailed$|^GrowthLimitReached$|^VolumesNotGrowing$/;
 
 /**
  * Returns the events that report the differences between the resource's current status and the next

@@ -1,7 +1,8 @@
 import type { VolumeObservation } from "../facts/host.ts";
 import { isSuspended } from "../crd/api-types.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import { isOutdated } from "../members/volume-change.ts";
+import { bytesOf } from "../crd/volume-size.ts";
+import { volumesOfMembers } from "../members/volume-use.ts";
 
 export interface VolumeGrowth {
   /**
@@ -17,11 +18,16 @@ export interface VolumeGrowth {
 /**
  * Describes the members' volumes that still have to grow, or returns null if there are none. In a
  * suspended cluster, a volume does not count if only its file system has to grow, which happens
- * with the next pod.
+ * with the next pod. By default, neither does growth that no change of the spec has caused.
  */
-export function volumeGrowth(observation: ClusterObservation): VolumeGrowth | null {
+export function volumeGrowth(
+  observation: ClusterObservation,
+  volumes: readonly VolumeObservation[] = volumesOfMembers(observation).filter(
+    (volume) => !hasSpecifiedSize(observation, volume),
+  ),
+): VolumeGrowth | null {
   const { spec } = observation.cluster;
-  const growing = volumesOfMembers(observation).filter(
+  const growing = volumes.filter(
     ({ bytes, requestedBytes, growsWithNextPod }) =>
       (bytes ?? 0) < (requestedBytes ?? 0) && !(growsWithNextPod && isSuspended(spec)),
   );
@@ -46,27 +52,11 @@ export function volumeGrowth(observation: ClusterObservation): VolumeGrowth | nu
   };
 }
 
-/**
- * Returns the volumes of the pods that exist, since other volumes may belong to members that were
- * removed. A suspended cluster has no pods, so the members in its status are used instead. Volumes
- * that are to be replaced instead of expanded are left out.
- */
-export function volumesOfMembers({
-  cluster: { spec, status },
-  volumes,
-  pods,
-}: ClusterObservation): readonly VolumeObservation[] {
-  const ordinals = new Set([
-    ...pods.map(({ pod }) => pod.ordinal),
-    ...(isSuspended(spec) ? (status?.members ?? []).map(({ ordinal }) => ordinal) : []),
-  ]);
-  const change = status?.replacements?.volumeChange;
-  const isExpanded = (volume: VolumeObservation): boolean =>
-    spec.storage.resizePolicy !== "Replace" &&
-    (change === undefined || !isOutdated(volume, change));
-  return volumes
-    .filter(
-      ({ ordinal, terminating, bytes }) => !terminating && bytes !== null && ordinals.has(ordinal),
-    )
-    .filter(isExpanded);
+/** Whether a volume that may grow by itself is as large as `spec.storage.size` already. */
+export function hasSpecifiedSize(
+  { cluster }: ClusterObservation,
+  { bytes }: VolumeObservation,
+): boolean {
+  const { size, growUpTo } = cluster.spec.storage;
+  return growUpTo !== undefined && (bytes ?? 0) >= bytesOf(size);
 }

@@ -59,9 +59,13 @@ tests:
         values: _x10 1+0x60
       - series: raft_operator_cluster_condition{raftcluster="plaintext", condition="Encrypted", status="False", reason="InForce"}
         values: 1+0x70
-      - series: raft_operator_cluster_condition{raftcluster="unplanned", condition="BackupsScheduled", status="False", reason="InvalidSchedule"}
+      - series: raft_operator_cluster_condition{raftcluster="unplanned", condition="BackupsHealthy", status="False", reason="InvalidSchedule"}
         values: _x10 1+0x60
-      - series: raft_operator_cluster_condition{raftcluster="unsaved", condition="BackupsScheduled", status="False", reason="BackupsSuspended"}
+      - series: raft_operator_cluster_condition{raftcluster="cramped", condition="RoomToGrow", status="False", reason="GrowthLimitReached"}
+        values: _x10 1+0x60
+      - series: raft_operator_cluster_condition{raftcluster="roomy", condition="RoomToGrow", status="True", reason="Growing"}
+        values: 1+0x70
+      - series: raft_operator_cluster_condition{raftcluster="unsaved", condition="BackupsHealthy", status="False", reason="BackupsSuspended"}
         values: 1+0x70
       - series: raft_operator_backup_last_success_timestamp_seconds{raftcluster="unsaved"}
         values: 50+0x70
@@ -117,6 +121,7 @@ tests:
           - &stalled { labels: '{alertname="RaftClusterStalled"}', value: 1 }
           - &gone { labels: '{alertname="RaftOperatorDown"}', value: 2 }
           - &unplanned { labels: '{alertname="RaftBackupNotScheduled"}', value: 1 }
+          - &cramped { labels: '{alertname="RaftVolumesCannotGrow"}', value: 1 }
       - <<: *at
         eval_time: 20m
         exp_samples:
@@ -132,6 +137,7 @@ tests:
           - *stalled
           - *gone
           - *unplanned
+          - *cramped
           - &unready { labels: '{alertname="RaftOperatorNotReady"}', value: 1 }
       - <<: *at
         eval_time: 25m
@@ -148,6 +154,7 @@ tests:
           - *stalled
           - *gone
           - *unplanned
+          - *cramped
           - *unready
           - &behind { labels: '{alertname="RaftMemberBehind"}', value: 1 }
           - &degraded { labels: '{alertname="RaftClusterDegraded"}', value: 1 }
@@ -169,6 +176,7 @@ tests:
           - *stalled
           - *gone
           - *unplanned
+          - *cramped
           - *unready
           - *behind
           - *degraded

@@ -77,7 +77,7 @@ export async function backUpToVolume(
 
 export interface NewBackup {
   readonly name: string;
-  readonly destination: Destination;
+  readonly destination?: Destination;
   readonly timeoutSeconds?: number;
   readonly keep?: number;
 }

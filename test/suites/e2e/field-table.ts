@@ -304,6 +304,21 @@ export const REFUSED: readonly RefusedCase[] = [
     spec: { storage: { resizePolicy: "Shrink" } },
     says: "spec.storage.resizePolicy",
   },
+  {
+    what: "a limit of growth that is no quantity",
+    spec: { storage: { growUpTo: "100 GB" } },
+    says: "spec.storage.growUpTo must be a positive quantity",
+  },
+  {
+    what: "a limit of growth below the size",
+    spec: { storage: { size: "20Gi", growUpTo: "10Gi" } },
+    says: "spec.storage.growUpTo must be at least spec.storage.size",
+  },
+  {
+    what: "growth of volumes that are replaced",
+    spec: { storage: { growUpTo: "100Gi", resizePolicy: "Replace" } },
+    says: "spec.storage.growUpTo needs volumes that can be expanded",
+  },
   { what: "a misspelt field", spec: { replica: 1 }, says: 'unknown field "spec.replica"' },
 ];
 

@@ -1,5 +1,7 @@
 import type { Scenario } from "./scenario.ts";
 import { API_SERVER_OUTAGE } from "./scenarios/api-server-outage.ts";
+import { AUTOMATIC_GROWTH } from "./scenarios/automatic-growth.ts";
+import { BACKUP_HEALTH } from "./scenarios/backup-health.ts";
 import { BLOCKED_SCALING } from "./scenarios/blocked-scaling.ts";
 import { CANCELLED_SCALE_UP } from "./scenarios/cancelled-scale-up.ts";
 import { CLIENT_ROLL } from "./scenarios/client-roll.ts";
@@ -178,6 +180,7 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
   backups: [
     WHOLE_LIFE,
     S3_BACKUPS,
+    BACKUP_HEALTH,
     CONTINUOUS_BACKUP,
     DELETED_NAMESPACE,
     ARCHIVE_OUTAGE,
@@ -192,6 +195,7 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
     RESTORE_MISTAKES,
     IDENTITY,
     RETENTION,
+    AUTOMATIC_GROWTH,
     WRONG_DELETE,
     VOLUMES_SET_BACK,
     COPIED_UNDER_ANOTHER_NAME,

@@ -17,6 +17,7 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   UpToDate: "True",
   ZonesBalanced: "True",
   StorageLimited: "True",
+  RoomToGrow: "True",
   CertificatesLoaded: "True",
   Paused: "False",
   Reconciling: "False",
@@ -32,7 +33,7 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   FormatLimited: "True",
   MembersTooOld: "False",
   CredentialsRotated: "True",
-  BackupsScheduled: null,
+  BackupsHealthy: null,
 };
 
 /**
@@ -44,6 +45,11 @@ const CONCERNS: ReadonlySet<string> = new Set([
   "AuthModeRefused",
   "AuthNotEnforced",
   "AnonymousClients",
+  "NoBackup",
+  "BackupFailed",
+  "Overdue",
+  "ArchiveBehind",
+  "TrialRestoreFailed",
   "InvalidSchedule",
   "BackupsNotSupported",
 ]);

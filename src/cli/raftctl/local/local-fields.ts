@@ -66,6 +66,7 @@ export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ["spec.imagePullPolicy", NO_PODS],
   ["spec.imagePullSecrets", NO_PODS],
   ["spec.storage.storageClassName", NO_PODS],
+  ["spec.storage.growUpTo", NO_PODS],
   ["spec.storage.resizePolicy", NO_PODS],
   ["spec.resources.requests", NO_PODS],
   ["spec.resources.limits", NO_PODS],

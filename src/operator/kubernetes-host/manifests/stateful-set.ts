@@ -1,3 +1,4 @@
+import { volumeSizeOf } from "../../crd/volume-size.ts";
 import type { RaftCluster } from "../../crd/api-types.ts";
 import { imageRecordText } from "../../crd/node-images.ts";
 import type { WorkloadRequest } from "../../facts/host.ts";
@@ -86,7 +87,7 @@ export function dataClaim(cluster: RaftCluster): ClaimTemplate {
       ...(storage.storageClassName === undefined
         ? {}
         : { storageClassName: storage.storageClassName }),
-      resources: { requests: { storage: storage.size } },
+      resources: { requests: { storage: volumeSizeOf(cluster) } },
     },
   };
 }

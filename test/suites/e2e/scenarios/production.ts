@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { GetObjectCommand } from "@aws-sdk/client-s3";
 import { selectorText } from "../../../../src/operator/crd/names.ts";
 import type { S3Server } from "../../../support/s3-server.ts";
-import { backupWith, BUCKET, hasEnded, withS3Server } from "../backups.ts";
+import { backUp, BUCKET, withS3Server } from "../backups.ts";
 import { type ClusterRef, patchSpec, scale } from "../clients.ts";
 import { checkSpread, ZONE } from "../placement.ts";
 import { type PodObject, waitFor } from "../kubernetes.ts";
@@ -49,11 +49,7 @@ async function followPage(
     checkConfined(context, cluster, "app"),
   );
   await step("age decrypts the backup, which contains the user's write", async () => {
-    const { location = "" } = await backupWith(
-      context,
-      { namespace, name: "prod-first" },
-      hasEnded,
-    );
+    const { location = "" } = await backUp(context, cluster, { name: "now" });
     const object = { Bucket: BUCKET, Key: location.replace(`s3://${BUCKET}/`, "") };
     const { Body } = await server.client.send(new GetObjectCommand(object));
     check(Body !== undefined, `${location} is empty`);

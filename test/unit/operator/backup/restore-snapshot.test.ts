@@ -107,6 +107,31 @@ it("reports why a snapshot cannot be restored, and tries again with a corrected 
   expect(jobOf(world).args).toContain("s3://backups/demo/2.snapshot");
 });
 
+it("repeats a restore that did not fit, once its volume has grown to spec.storage.growUpTo", async () => {
+  await using world = await startRestoring();
+  const { server } = world;
+  const setCapacity = (storage: string): unknown =>
+    server.change(
+      "persistentvolumeclaims",
+      "data-demo-0",
+      { status: { phase: "Bound", capacity: { storage } } },
+      "status",
+    );
+  server.change("raftclusters", KEY.name, { spec: { storage: { size: "1Gi", growUpTo: "9Gi" } } });
+  await errorOf(ensure(world));
+  setCapacity("1Gi");
+  end(world, "Failed", "the disk is full");
+
+  expect((await errorOf(ensure(world))).message).toContain("enlarging data-demo-0 to 9Gi");
+  expect((await errorOf(ensure(world))).message).toContain("waiting for data-demo-0 to grow");
+  expect(jobsIn(world)).toEqual([]);
+  setCapacity("9Gi");
+  await errorOf(ensure(world));
+  end(world, "Failed", "the disk is full");
+
+  expect(await errorOf(ensure(world))).toMatchObject({ code: "INVALID" });
+});
+
 it("starts the Job of a corrected spec only once the first Job and its pods are gone", async () => {
   await using world = await startRestoring();
   const { server } = world;

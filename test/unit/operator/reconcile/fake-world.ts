@@ -130,6 +130,8 @@ export class FakeWorld implements Host, AdminApi {
   /** The reasons that nodes give for not being ready, by node id. */
   readonly notReadyReasons: Map<number, string> = new Map();
   areVolumesFull = false;
+  /** By store: the size of its files. */
+  readonly diskBytes: Map<string, number> = new Map();
   /** Ordinals whose memory limit has changed since their process started. */
   readonly resized: Set<number> = new Set();
   /** By uid, how often pods have restarted, and since when their process runs. */
@@ -895,6 +897,7 @@ export class FakeWorld implements Host, AdminApi {
       ready,
       notReadyReason: ready ? "" : (reason ?? "no leader"),
       spaceShortage: this.areVolumesFull ? "writes are refused" : "",
+      ...(this.diskBytes.has(storeId) && { diskBytes: this.diskBytes.get(storeId) ?? 0 }),
       ...(this.#historyBounds === undefined
         ? {}
         : { historyBounds: this.#historyBounds as HistoryBounds }),
