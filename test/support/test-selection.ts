@@ -195,6 +195,9 @@ export const REPLACING_MODULES: readonly string[] = [
  */
 const NEEDING_NEW_HEAP: readonly string[] = ["test/unit/api/watch/garbage.test.ts"];
 
+/** Tests that choose the system's CAs, which a process reads only once. */
+const NEEDING_OWN_CAS: readonly string[] = ["test/unit/tls/outgoing-trust.test.ts"];
+
 /**
  * The quick tests keep both cores busy and make much garbage that dies young. These options of V8
  * collect it less often, and without threads that would compete with the other worker.
@@ -242,7 +245,7 @@ export function selectTests(selection: string | undefined): string[] {
 export function createProjects(selection: string | undefined): TestProjectInlineConfiguration[] {
   const files = selectTests(selection);
   const execArgv = selection === "quick" || selection === "modules" ? QUICK_NODE_OPTIONS : [];
-  const isolated = [...REPLACING_MODULES, ...NEEDING_NEW_HEAP];
+  const isolated = [...REPLACING_MODULES, ...NEEDING_NEW_HEAP, ...NEEDING_OWN_CAS];
   const own = isolated.filter((file) => files.includes(file));
   // Unlike a list of files, a pattern also finds those that are added in watch mode.
   const include = selection === undefined ? ["test/**/*.test.ts"] : files;
