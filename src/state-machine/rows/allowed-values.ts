@@ -79,14 +79,18 @@ function visit(given: unknown, search: Search, level: number): Found {
 function visitPrimitive(value: unknown, search: Search): Found {
   if (search.bytesLeft < Infinity) {
     const others = typeof value === "number" ? String(value).length : "null".length;
-    search.bytesLeft -= typeof value === "string" ? sizeOf(value) : others;
+    search.bytesLeft -= typeof value === "string" ? sizeOf(value, search) : others;
   }
   return describePrimitive(value) ?? (search.bytesLeft < 0 ? "tooLarge" : null);
 }
 
-/** Returns the number of characters in a string's JSON, or a little less. */
-function sizeOf(text: string): number {
+/** Returns the number of characters in a string's JSON, or less if that is too many anyway. */
+function sizeOf(text: string, { bytesLeft }: Search): number {
   let size = text.length + 2;
+  // A string from `repeat` or `+` takes hardly any memory until its characters are read.
+  if (size > bytesLeft) {
+    return size;
+  }
   ESCAPED.lastIndex = 0;
   while (ESCAPED.test(text)) {
     size += '"\\\b\f\n\r\t'.includes(text.charAt(ESCAPED.lastIndex - 1)) ? 1 : 5;
@@ -152,7 +156,7 @@ function visitFields(
     if (inner === undefined || (typeof inner === "function" && !facts.isPlain)) {
       continue;
     }
-    search.bytesLeft -= search.bytesLeft < Infinity ? sizeOf(name) + 2 : 0;
+    search.bytesLeft -= search.bytesLeft < Infinity ? sizeOf(name, search) + 2 : 0;
     const found = visit(inner, search, facts.level + 1);
     if (found !== null) {
       search.path.push(`.${name}`);

@@ -7,6 +7,8 @@ import { messageOf } from "./row-refusal.ts";
 
 const LINES_MAX = 100;
 const MESSAGE_CHARACTERS_MAX = 1000;
+/** To cut a string from `repeat` or `+`, V8 first builds all of it, which could fill the heap. */
+const CUT_CHARACTERS_MAX = 1024 * 1024;
 const FIELD_CHARACTERS_MAX = 16 * 1024;
 
 /** Returns the names of a definition's functions, or null for a module without a definition. */
@@ -59,7 +61,7 @@ export class CallReport {
       this.#omitted += 1;
       return;
     }
-    const text = typeof message === "string" ? message.slice(0, MESSAGE_CHARACTERS_MAX) : "";
+    const text = typeof message === "string" ? shortened(message) : "";
     this.#lines.push({ message: text, fields: copyOf(text === "" ? (fields ?? message) : fields) });
   };
 
@@ -89,6 +91,12 @@ export class CallReport {
     }
     this.#lines = [];
   }
+}
+
+function shortened(message: string): string {
+  return message.length > CUT_CHARACTERS_MAX
+    ? `a message of ${message.length} characters is left out`
+    : message.slice(0, MESSAGE_CHARACTERS_MAX);
 }
 
 function copyOf(fields: unknown): unknown {
