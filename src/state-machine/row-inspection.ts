@@ -37,6 +37,11 @@ export interface QueryWatch {
   settle?(): void;
   /** Returns true if the last query was held until its interruption, because it filled the heap. */
   end(): boolean;
+  /**
+   * If the last query was held because the member itself has filled the heap, this returns an error
+   * that clients retry. It is called after `end`.
+   */
+  whyNotFinished?(): Error | null;
 }
 
 export interface QueryLimits {
@@ -68,8 +73,11 @@ export interface TrialCommand {
 export type TrialVerdict =
   /** The command has ended by itself. Whether it has succeeded does not matter. */
   | { readonly kind: "passed" }
-  /** The process hardly ran during any of the attempts, so nothing is known about the command. */
-  | { readonly kind: "starved" }
+  /**
+   * The process hardly ran during any of the attempts, or had too little free memory. So nothing is
+   * known about the command.
+   */
+  | { readonly kind: "starved"; readonly of?: "memory" }
   | {
       readonly kind: "refused";
       readonly resource: "time" | "stack" | "memory";

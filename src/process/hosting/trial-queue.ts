@@ -150,7 +150,8 @@ export class TrialQueue implements TrialPort {
     if (verdict?.kind === "passed") {
       resolve(null);
     } else if (verdict?.kind === "starved") {
-      reject(notTried("this member got too little processor time for its trial run"));
+      const lacked = verdict.of === "memory" ? "free memory" : "processor time";
+      reject(notTried(`this member had too little ${lacked} for its trial run`));
     } else if (verdict?.kind === "refused") {
       this.#report(verdict);
       resolve({ code: "RESOURCE_EXHAUSTED", message: verdict.message });

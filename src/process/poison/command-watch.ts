@@ -40,7 +40,7 @@ export interface CommandWatchDependencies {
 export class CommandWatch implements ApplyWatch {
   readonly #logger: Logger;
   readonly #memory = new WatchdogMemory();
-  readonly queries: HeapGuard = new HeapGuard({ memory: this.#memory });
+  readonly queries: HeapGuard;
   readonly #note: LastNote;
   /** The index of the last command that the previous run has blamed, until it is applied. */
   #blamed: number | null = null;
@@ -54,6 +54,7 @@ export class CommandWatch implements ApplyWatch {
   ) {
     const { dataDir, commandTimeoutSeconds: timeoutSeconds } = options;
     this.#logger = dependencies.logger;
+    this.queries = new HeapGuard({ memory: this.#memory, logger: this.#logger });
     this.#note = new LastNote(dataDir, (error) => this.#warnOnce(error));
     const note = readCommandNote(dataDir);
     if (note !== null) {

@@ -173,10 +173,14 @@ export class CommandTrials implements TrialRuns {
     if (outcomes.length < drafts.length) {
       outcomes.push(hasFilledHeap ? "memory" : "time");
     }
+    const isMemberFull = (watch?.whyNotFinished?.() ?? null) !== null;
     return commands.slice(0, outcomes.length).flatMap((command, at) => {
       const lacked = outcomes[at] ?? null;
       if (lacked === null) {
         return [PASSED];
+      }
+      if (lacked === "time" && isMemberFull) {
+        return [{ kind: "starved", of: "memory" }];
       }
       const { count = 0, cpuMs: earlierMs = 0 } = this.#attempts.get(command) ?? {};
       const cpuMs = earlierMs + threadCpuMs() - startCpuMs;

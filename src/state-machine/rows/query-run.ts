@@ -72,6 +72,10 @@ export class QueryRun implements Disposable {
     );
   }
 
+  get isLive(): boolean {
+    return this.#call.reads !== null;
+  }
+
   /** Identifies the call well enough to recognize its retry. */
   get fingerprint(): string {
     return `${this.#call.caller} ${crc32(this.#call.request)}`;

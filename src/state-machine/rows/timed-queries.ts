@@ -12,7 +12,10 @@ const ROUND_BYTES_MAX: number = MIB;
  * A query that has run out of time gets a tenth of it for a minute, so that retries cost little.
  */
 const SUSPECT = { share: 0.1, forMs: 60_000, namesMax: 100 };
-/** A query is run again this often if its time passed while the process hardly ran. */
+/**
+ * A query is run again this many times in a row if its time passed while the process hardly ran. So
+ * is a live query for which the member had no memory.
+ */
 const REPEATS_MAX = 2;
 const FILLED = "has nearly filled this member's heap";
 const ADVICE = "look for an endless loop, or read fewer rows in one call (paging)";
@@ -87,13 +90,22 @@ export class TimedQueries {
       }
     }
     return runs.flatMap((run, at) => {
+      const query = queries[at] ?? run;
       if (run.outcome !== null && run.outcome !== "late") {
+        this.#repeats.delete(query);
         return [() => run.result()];
+      }
+      const membersFault = watch?.whyNotFinished?.() ?? null;
+      if (membersFault !== null) {
+        const fail = (): never => {
+          throw membersFault;
+        };
+        return run.isLive && this.#mayRepeat(query) ? [] : [fail];
       }
       const { user, system } = process.cpuUsage(cpu);
       const limitMs = this.#limitOf(run.name, timeoutMs);
       const isStarved = !hasFilledHeap && (user + system) / 1000 < limitMs / 4;
-      return isStarved && this.#mayRepeat(queries[at] ?? run)
+      return isStarved && this.#mayRepeat(query)
         ? []
         : [this.#late(run, { limitMs, hasFilledHeap })];
     });

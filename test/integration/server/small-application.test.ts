@@ -9,6 +9,7 @@ import { createEnvironment } from "../../../src/client/environment.ts";
 import { MemberClient } from "../../../src/client/member-client.ts";
 import { CLIENT } from "../../../src/gen/methods.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { planHeap, YOUNG_BYTES } from "../../../src/utils/heap-plan.ts";
 import { newFolder, startNode } from "../../support/test-members.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { commandOf } from "../../support/programs.ts";
@@ -32,6 +33,7 @@ const bell = defineTimer("bell", () => undefined);
 const fill = ({ prefix, from = 0, count, value }, { rows }) => {
   for (let at = from; at < from + count; at += 1) rows.put(prefix + key(at), value);
 };
+const hoarded = [];
 const list = (prefix, { rows }) => [...rows.entries({ prefix })];
 exports.default = defineStateMachine({
   timers: [bell],
@@ -50,9 +52,19 @@ exports.default = defineStateMachine({
     fractions: (count, { rows }) => rows.put("w", new Array(count).fill(1 / 3 / count)),
     nest: (levels, { rows }) => rows.put("n", JSON.parse("[".repeat(levels) + "]".repeat(levels))),
     list,
+    heapLimit: () => require("node:v8").getHeapStatistics().heap_size_limit,
+    hoard: (bytes) => {
+      require("node:v8").setFlagsFromString("--expose-gc");
+      require("node:vm").runInNewContext("gc")();
+      const missing = bytes - process.memoryUsage().heapUsed;
+      for (let at = 0; at < missing / 80_000; at += 1) hoarded.push(new Array(10_000).fill(0.5));
+    },
     ignore: () => "ignored",
     check: validated(z.array(z.string()), () => "valid"),
     text: (length) => "x".repeat(length),
+    store: (length, { rows }) => rows.put("t", { text: "x".repeat(length) }),
+    plan: (length, { timers, now }) => timers.set(bell, "b", { at: now, input: "x".repeat(length) }),
+    say: (length, { log }) => log("x".repeat(length)),
     refuse: (length) => { throw new ApplicationError("NO", "x".repeat(length)); },
     ring: (id, { timers, now }) => timers.set(bell, id, { at: now + 1e9 }),
   },
@@ -64,6 +76,7 @@ exports.default = defineStateMachine({
     own: ({ id, count, keyBytes }, { rows }) => { for (let at = 0; at < count; at += 1) rows.get((id + "/" + at).padEnd(keyBytes)); },
     grow: () => { for (const days = []; ; ) days.push({ seats: new Array(200).fill(null) }); },
     recurse: (_input, { rows }) => { const depth = () => (rows.get("a"), 1 + depth()); return depth(); },
+    slow: () => { for (const end = performance.now() + 1000; performance.now() < end; ) hoarded.slice(); },
     spin: () => { for (;;) new Array(200).fill(null); },
     block: (file) => require("node:child_process").execSync(\`until [ -e \${file} ]; do sleep 0.1; done\`).length,
   },
@@ -211,6 +224,34 @@ describe("a member with 256 MiB and a definition", () => {
     expect(await ask("text", 6 * MIB - 1)).toMatch(refused("returns more than 6291456 bytes"));
     const large = await Promise.all(Array.from({ length: 12 }, () => ask("text", 6 * MIB - 2)));
     expect(new Set(large.map(({ length }) => length))).toEqual(new Set([6 * MIB]));
+  });
+
+  it("refuses a string that is larger than its heap, without building it", async () => {
+    const { run, ask, client, outcomeOf } = await startSmallMember("--query-timeout-seconds=0");
+    const length = 400 * MIB;
+    const live = client.watch(JSON.stringify({ query: "text", input: length }));
+
+    expect(await ask("text", length)).toMatch(refused("query text returns more"));
+    const first = live[Symbol.asyncIterator]().next();
+    expect(await outcomeOf(first.then(() => Buffer.of()))).toMatch(refused("returns more"));
+    expect(await run("text", length)).toMatch(refused("return"));
+    expect(await run("store", length)).toMatch(refused("write"));
+    expect(await run("plan", length)).toMatch(refused("write"));
+    expect(await run("say", length)).toBe("null");
+  });
+
+  // The guard looks at the heap only once a query has run for a while.
+  fullOnly?.it("takes the blame if its module has filled the heap (real time)", async () => {
+    const { run, node } = await startSmallMember(
+      "--memory-limit-mb=512",
+      "--query-timeout-seconds=5",
+    );
+    const { guardBytes } = planHeap(Number(await run("heapLimit")) - YOUNG_BYTES);
+    const url = `http://${node.addresses.client}/queries/slow`;
+    const status = async (): Promise<number> => (await fetch(url, { method: "POST" })).status;
+    expect(await run("hoard", guardBytes + 8 * MIB)).toBe("null");
+
+    expect([await status(), await status()]).toEqual([503, 200]);
   });
 
   it("ends an endless query and an endless live query, and goes on", async () => {
