@@ -4,7 +4,7 @@ import type { BackupScheduleStatus, RaftCluster } from "../crd/api-types.ts";
 import type { Schedule } from "../crd/backup-schedule.ts";
 import { backupsWait, wasMirrorTarget } from "../crd/closed-cluster.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
-import { conditionOf } from "../verdicts/verdict.ts";
+import { conditionOf } from "../kube-runtime/kube-object.ts";
 import { locationIn } from "./destination-pod.ts";
 import { folderOf, type RaftBackup } from "./raft-backup.ts";
 

@@ -1,4 +1,4 @@
-import { volumesOfMembers, wantedSizeOf } from "../members/volume-use.ts";
+import { volumesOfMembers, wantedSizeOf } from "../members/volume-goal.ts";
 import type { VolumeObservation } from "../facts/host.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { quantityValue } from "../crd/schema.ts";

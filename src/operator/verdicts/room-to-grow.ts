@@ -1,12 +1,8 @@
 import { bytesOf } from "../crd/volume-size.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { assignedPods } from "../members/identity.ts";
-import {
-  GROW_AT_SHARE,
-  isFilledTo,
-  volumesOfMembers,
-  wantedSizeOf,
-} from "../members/volume-use.ts";
+import { GROW_AT_SHARE, volumesOfMembers, wantedSizeOf } from "../members/volume-goal.ts";
+import { isFilledTo } from "../members/volume-use.ts";
 import type { StepFailure } from "./step-failure.ts";
 import { type ConditionFacts, conditionOf, kept, no, type VerdictOf, yes } from "./verdict.ts";
 import { hasSpecifiedSize, volumeGrowth } from "./volume-growth.ts";

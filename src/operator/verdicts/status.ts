@@ -24,7 +24,7 @@ import { passedRevision } from "../facts/passed-revision.ts";
 import { isSuspending } from "./suspended.ts";
 import { nextRecord } from "./tls-record.ts";
 import type { Transients } from "./transients.ts";
-import { storageStatusOf } from "../members/volume-use.ts";
+import { storageStatusOf } from "../members/volume-goal.ts";
 import { withRecoverableTime } from "../crd/recoverable-time.ts";
 import { secretRecords } from "./missing-secrets.ts";
 

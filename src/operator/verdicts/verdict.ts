@@ -60,9 +60,6 @@ export const unknown = <const Reason>(
 });
 
 /** Returns the status condition of this type that the resource currently has. */
-export function conditionOf(
-  { status }: Pick<RaftCluster, "status">,
-  type: ConditionType,
-): Condition | undefined {
+export function conditionOf({ status }: RaftCluster, type: ConditionType): Condition | undefined {
   return status?.conditions?.find((condition) => condition.type === type);
 }

@@ -2,7 +2,7 @@ import type { VolumeObservation } from "../facts/host.ts";
 import { isSuspended } from "../crd/api-types.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { bytesOf } from "../crd/volume-size.ts";
-import { volumesOfMembers } from "../members/volume-use.ts";
+import { volumesOfMembers } from "../members/volume-goal.ts";
 
 export interface VolumeGrowth {
   /**

@@ -23,7 +23,7 @@ export const BACKUP_HEALTH: Scenario = {
       const cluster = { namespace, name: "demo" };
       const run = (script: string): Promise<string> =>
         inManualFolder(context, (folder) => runManual(context, { script, folder, namespace }));
-      /** Waits for a reason and a part of its message, and returns the time that can be restored. */
+      /** Waits for a reason and a text, and returns the time that can be restored. */
       const untilReason = (reason: string, text = ""): Promise<string> =>
         waitFor(`BackupsHealthy to have the reason ${reason}`, WAIT_MAX_MS, async () => {
           const seen = await kubernetes.raftCluster(cluster);
