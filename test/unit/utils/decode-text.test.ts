@@ -5,6 +5,8 @@ import { describe, expect, it } from "vitest";
 import { AdminToken } from "../../../src/api/admin-token.ts";
 import { readCredentialFiles } from "../../../src/backup/buckets/credential-files.ts";
 import { readTokenFile as readClientToken } from "../../../src/cli/raftctl/connect/client-target.ts";
+import { sourceOptions } from "../../../src/cli/raftctl/mirror/source-options.ts";
+import type { CommandContext } from "../../../src/cli/raftctl/shell/context.ts";
 import { readTokenFile as readAdminToken } from "../../../src/cli/raftctl/status/node-answers.ts";
 import { loadClusterConfig } from "../../../src/operator/kube-runtime/cluster-config.ts";
 import { exactTextIn, textIn } from "../../../src/operator/kube-runtime/secret-text.ts";
@@ -49,6 +51,23 @@ describe.each([
     const { folder } = await tokenFile();
 
     expect(await readCredentialFiles(folder, ["token"])).toEqual({ token: `${TOKEN}\r\n` });
+  });
+
+  it("is read as the token and user of a mirror's source, but leaves its password in UTF-8", async () => {
+    const { folder } = await tokenFile();
+    await writeFile(join(folder, "username"), encode("zoë\r\n"));
+    await writeFile(join(folder, "password"), encode("secret"));
+    const values = new Map([
+      ["from", "http://source.test:2379"],
+      ["from-secret", folder],
+    ]);
+
+    const { token, login } = sourceOptions({
+      command: { values, spec: {} },
+    } as unknown as CommandContext);
+
+    const password = new TextDecoder().decode(encode("secret"));
+    expect({ token, login }).toEqual({ token: TOKEN, login: { name: "zoë", password } });
   });
 
   it("is read as a kubeconfig and as its tokenFile", async () => {
