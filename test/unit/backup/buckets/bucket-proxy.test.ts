@@ -12,6 +12,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { keysIn } from "../../../../src/backup/backup-destination.ts";
 import {
   BucketNetwork,
   type NetworkLimits,
@@ -114,7 +115,7 @@ describe("a bucket behind a proxy", () => {
       environment: { [variable]: proxy.url.replace("//", "//me:hidden@") },
     });
 
-    const listing = destination.list("");
+    const listing = keysIn(destination, "");
 
     await expect(listing).rejects.toMatchObject({ code });
     await expect(listing).rejects.toThrow(why);
@@ -130,7 +131,7 @@ describe("a bucket behind a proxy", () => {
   ])("refuses the proxy %s without showing its password", async (HTTP_PROXY, why) => {
     const { destination } = await start({ host: "bucket.test", environment: { HTTP_PROXY } });
 
-    const listing = destination.list("");
+    const listing = keysIn(destination, "");
 
     await expect(listing).rejects.toThrow(`HTTP_PROXY ${why}`);
     await expect(listing).rejects.not.toThrow("hidden");
