@@ -1,7 +1,6 @@
-import { assert } from "../utils/assert.ts";
 import { withoutKeptFolder } from "../utils/kept-backups.ts";
 import { type ArchiveFolder, archiveIndexOf, begunMs } from "./archive/archive-index.ts";
-import { storedNames } from "./snapshot-names.ts";
+import { originalName } from "./snapshot-names.ts";
 import { SKEW_MAX_MS } from "./wrong-clocks.ts";
 
 /** The newest state in the backup folder of one cluster, as far as the file names tell. */
@@ -26,9 +25,10 @@ export async function listClusterFolders({
   destination,
   key,
 }: ArchiveFolder): Promise<readonly ClusterFolder[]> {
-  assert(destination.scan !== undefined, "folders and buckets can be scanned");
   const newest = new Map<string, ClusterFolder>();
-  await destination.scan(key, (found, storedMs) => {
+  for await (const { key: found, storedMs } of destination.listing(key, {
+    wantsAllFolders: true,
+  })) {
     const [, clusterID = "", name = ""] = IN_CLUSTER_FOLDER.exec(found.slice(key.length)) ?? [];
     for (const { namedMs, revision } of statesIn(name)) {
       // A name from a clock that was far ahead must not make its folder the newest.
@@ -39,13 +39,13 @@ export async function listClusterFolders({
         newest.set(clusterID, state);
       }
     }
-  });
+  }
   return [...newest.values()].sort(newestFirst);
 }
 
 /** Returns the state that a snapshot or a change file ends with, and none for another file. */
 function statesIn(name: string): readonly { namedMs: number; revision: number }[] {
-  const { snapshots, files } = archiveIndexOf([...storedNames([withoutKeptFolder(name)]).keys()]);
+  const { snapshots, files } = archiveIndexOf([originalName(withoutKeptFolder(name))]);
   return [
     ...snapshots.map((one) => ({ namedMs: begunMs(one), revision: one.revision })),
     ...files.map(({ untilMs, last }) => ({ namedMs: untilMs, revision: last })),

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { inKeptFolder, withoutKeptFolder } from "../utils/kept-backups.ts";
-import type { BackupDestination } from "./backup-destination.ts";
+import { type BackupDestination, keysIn } from "./backup-destination.ts";
 import { BackupError } from "./backup-error.ts";
 import { HASH_SUFFIX, REWOUND_SUFFIX } from "./snapshot-names.ts";
 
@@ -42,7 +42,10 @@ async function copySnapshot(
   destination: BackupDestination,
   { from, to }: Readonly<Record<"from" | "to", string>>,
 ): Promise<readonly string[]> {
-  const listed = new Set(await destination.list(withoutKeptFolder(from).replace(/[^/]*$/, "")));
+  const listed = new Set([
+    ...(await keysIn(destination, from)),
+    ...(await keysIn(destination, to)),
+  ]);
   if (!listed.has(from) && !listed.has(to)) {
     throw new BackupError("MISSING", `there is no snapshot ${destination.locationOf(from)}`);
   }

@@ -1,7 +1,11 @@
-import { archiveIndexOf, UNPLACED_APART_MAX_MS, UNPLACED_RUN } from "./archive/archive-index.ts";
+import { indexBeside, UNPLACED_APART_MAX_MS, UNPLACED_RUN } from "./archive/archive-index.ts";
+import { REFUSALS_MAX } from "./archive/deletion.ts";
+import { FolderContents, type ListedFolder } from "./archive/folder-contents.ts";
+import { listArchive } from "./archive/list-archive.ts";
 import { BackupError } from "./backup-error.ts";
 import type { BackupDestination } from "./backup-destination.ts";
-import { HASH_SUFFIX, parseSnapshotName, REWOUND_SUFFIX, storedNames } from "./snapshot-names.ts";
+import { withOriginalNames } from "./original-names.ts";
+import { HASH_SUFFIX, originalName, parseSnapshotName, REWOUND_SUFFIX } from "./snapshot-names.ts";
 import { SKEW_MAX_MS, type TimedBackup, UPLOAD_MAX_MS, withLikelyTimes } from "./wrong-clocks.ts";
 
 export { snapshotName } from "./snapshot-names.ts";
@@ -46,11 +50,11 @@ export interface PruneRequest {
   readonly onDeleted?: (key: string, why: string) => void;
 }
 
-type Pruned = Pick<BackupDestination, "list" | "storedTimes" | "delete">;
+type Pruned = Pick<BackupDestination, "listing" | "delete">;
 
 /**
  * Deletes outdated snapshots from the folder that contains the snapshot that was just saved. It
- * begins with the oldest, and stops at the first that cannot be deleted. It never deletes the new
+ * begins with the oldest, and goes on past those that are under a hold. It never deletes the new
  * snapshot, the snapshots that a continuous backup needs for point-in-time recovery, or files with
  * other names, such as compressed copies. A snapshot is too old only if its name and the
  * destination's clock both say so. Snapshots that may be another cluster's are neither counted nor
@@ -63,47 +67,35 @@ export async function pruneFolder(
 ): Promise<PrunedFolder> {
   const { key } = request;
   const folder = key.slice(0, key.lastIndexOf("/") + 1);
-  const listed = new Set(await destination.list(folder));
+  const { others } = await FolderContents.of({ destination, key: folder });
+  const listed = new Map([...others].map(([name, { storedMs }]) => [`${folder}${name}`, storedMs]));
   const owned: Record<SnapshotOwner, string[]> = { own: [], other: [], unknown: [] };
-  for (const one of listed) {
+  for (const one of [...listed.keys()].sort()) {
     if (parseSnapshotName(one.slice(folder.length)) !== null) {
       owned[one === key ? "own" : ((await request.ownerOf?.(one)) ?? "own")].push(one);
     }
   }
-  const all = await newestFirst(destination, { ...request, folder, listed, own: owned.own });
+  const all = newestFirst({ ...request, folder, listed, own: owned.own });
   const { outdated, doubted, unchecked } = await judgeChecked(all, { ...request, listed });
-  const archived = snapshotsOfArchive([...listed].map((name) => name.slice(folder.length)));
-  const compressed = storedNames([...listed].filter((name) => !name.endsWith(".snapshot")));
+  const unarchived = await withoutArchived({ destination, key: folder }, outdated, others.keys());
+  const spared = outdated.length - unarchived.length;
   const left = new Set(Object.values(owned).flat());
-  const oldest = (): string => [...left].sort()[0] ?? key;
-  let spared = 0;
-  for (const { key: old, why } of outdated.toReversed()) {
-    if (archived.has(old.slice(folder.length))) {
-      spared += 1;
-      continue;
-    }
-    try {
-      // Delete the snapshot together with the `.hash` and `.rewound` metadata files beside it. If
-      // somebody has made a compressed copy of the snapshot, keep those two files, because a
-      // restore from the copy still needs them.
-      const names = compressed.has(old)
-        ? [old]
-        : [`${old}${HASH_SUFFIX}`, old, `${old}${REWOUND_SUFFIX}`];
-      for (const name of names.filter((one) => listed.has(one))) {
-        await destination.delete(name);
-        if (name === old) {
-          left.delete(old);
-          request.onDeleted?.(old, why);
-        }
-      }
-    } catch (error) {
-      if (!(error instanceof BackupError)) {
-        throw error;
-      }
-      return { oldest: oldest(), refusal: error.message };
-    }
-  }
+  const onDeleted = (old: string, why: string): void => {
+    left.delete(old);
+    request.onDeleted?.(old, why);
+  };
+  const gone = new Set(outdated.map((one) => one.key));
+  const keptMs = Math.min(...all.map((one) => (gone.has(one.key) ? Infinity : one.timeMs)));
+  const strays = indexBeside([...others.values()])
+    .strays.filter(({ timeMs }) => timeMs < keptMs)
+    .map(({ name }) => `${folder}${name}`);
+  const failure = await deleteSnapshots(destination, unarchived.toReversed(), {
+    listed,
+    strays,
+    onDeleted,
+  });
   const refusals = [
+    failure ?? false,
     owned.other.length > 0 &&
       `another cluster saved ${someText(owned.other, folder)}: give each cluster a folder of its own, or, if this cluster replaces the other, delete what you no longer need by hand`,
     owned.unknown.length > 0 &&
@@ -115,7 +107,60 @@ export async function pruneFolder(
     doubted > 0 &&
       `the destination's clock does not confirm that ${doubted === 1 ? "one snapshot is" : `${doubted} snapshots are`} older than ${daysText(request.keepDays)}: check the clocks of this machine and of the destination, unless the files were copied there later`,
   ].filter((refusal) => refusal !== false);
-  return { oldest: oldest(), refusal: refusals.length === 0 ? null : refusals.join("; ") };
+  const oldest = [...left].sort()[0] ?? key;
+  return { oldest, refusal: refusals.length === 0 ? null : refusals.join("; ") };
+}
+
+/** The keys of a folder's files, each with the time at which it was stored. */
+type Listed = ReadonlyMap<string, number | undefined>;
+
+/**
+ * Deletes snapshots, each before the files that describe it, so that one under a hold stays whole.
+ * If that is interrupted, the next run deletes those files as `strays`. Returns the reasons why
+ * files remain, or null.
+ */
+async function deleteSnapshots(
+  destination: Pruned,
+  snapshots: Verdict["outdated"],
+  facts: Required<Pick<PruneRequest, "onDeleted">> & {
+    readonly listed: Listed;
+    readonly strays: readonly string[];
+  },
+): Promise<string | null> {
+  const { listed, strays, onDeleted } = facts;
+  // A restore from a compressed copy of a snapshot still needs the files beside the original.
+  const copied = new Set(
+    [...listed.keys()].filter((one) => !one.endsWith(".snapshot")).map(originalName),
+  );
+  const deletions = [
+    ...snapshots.map(({ key, why }) => async (): Promise<void> => {
+      await destination.delete(key);
+      onDeleted(key, why);
+      const beside = copied.has(key) ? [] : [`${key}${HASH_SUFFIX}`, `${key}${REWOUND_SUFFIX}`];
+      for (const one of beside.filter((name) => listed.has(name))) {
+        await destination.delete(one);
+      }
+    }),
+    ...strays.map((key) => () => destination.delete(key)),
+  ];
+  const failures: BackupError[] = [];
+  for (const deletion of deletions) {
+    try {
+      await deletion();
+    } catch (error) {
+      if (!(error instanceof BackupError)) {
+        throw error;
+      }
+      if (failures.push(error) === REFUSALS_MAX || error.code !== "DENIED") {
+        break;
+      }
+    }
+  }
+  const [first, ...later] = failures;
+  const last = later.at(-1)?.message;
+  return later.length === 0
+    ? (first?.message ?? null)
+    : `${failures.length} deletions failed, the first because ${first?.message}, and the last because ${last}`;
 }
 
 interface Verdict {
@@ -130,7 +175,7 @@ interface Verdict {
 /** Judges again until every snapshot that the verdict relies on is known to be intact. */
 async function judgeChecked(
   all: readonly NamedSnapshot[],
-  request: PruneRequest & { readonly listed: ReadonlySet<string> },
+  request: PruneRequest & { readonly listed: Listed },
 ): Promise<Verdict & { readonly unchecked: readonly string[] }> {
   const { listed, isIntact } = request;
   const intact = new Set([request.key]);
@@ -212,43 +257,51 @@ function daysText(days: number): string {
 }
 
 /**
- * Returns the names of the snapshots on top of which a continuous backup's change files can be
- * applied. Pruning must keep all of them, not just the oldest, because the continuous backup can
- * delete its own outdated change files only up to a later snapshot from which a restore can start
- * instead.
+ * Leaves out the snapshots on top of which a continuous backup's change files can be applied.
+ * Pruning must keep all of them, not just the oldest, because the continuous backup can delete its
+ * own outdated change files only up to a later snapshot from which a restore can start instead.
  */
-function snapshotsOfArchive(names: readonly string[]): ReadonlySet<string> {
-  const { snapshots, files, markers } = archiveIndexOf([...storedNames(names).keys()]);
+async function withoutArchived(
+  { destination, key }: ListedFolder,
+  outdated: Verdict["outdated"],
+  names: Iterable<string>,
+): Promise<Verdict["outdated"]> {
+  const { markers } = indexBeside([...names].map((name) => ({ name: originalName(name) })));
+  const marked = new Set(markers.map(({ snapshot }) => `${key}${snapshot}`));
+  const unmarked = outdated.filter((one) => !marked.has(one.key));
+  if (unmarked.length === 0) {
+    return [];
+  }
   // Find the time up to which snapshots may be needed by a continuous backup of release 0.3.0.
   // Later releases write a marker file for each snapshot that their change files build on, but
   // 0.3.0 does not. So every snapshot counts as needed if it is not newer than that release's last
   // change file, plus a margin for a change file that is not uploaded yet.
-  const unmarkedUntilMs = files
+  const { snapshots, files } = await listArchive({
+    destination: withOriginalNames(destination),
+    key,
+  });
+  const untilMs = files
     .filter(({ place }) => place.run === UNPLACED_RUN)
-    .reduce((last, { untilMs }) => Math.max(last, untilMs + UNPLACED_APART_MAX_MS), -Infinity);
-  return new Set([
-    ...markers.map(({ snapshot }) => snapshot),
-    ...snapshots.filter(({ timeMs }) => timeMs <= unmarkedUntilMs).map(({ name }) => name),
-  ]);
+    .reduce((last, file) => Math.max(last, file.untilMs + UNPLACED_APART_MAX_MS), -Infinity);
+  const needed = new Set(
+    snapshots.flatMap((one) => (one.timeMs <= untilMs ? `${key}${one.name}` : [])),
+  );
+  return unmarked.filter((one) => !needed.has(one.key));
 }
 
 /** Returns the cluster's snapshots, the newest first, even if some come from a wrong clock. */
-async function newestFirst(
-  destination: Pruned,
+function newestFirst(
   facts: PruneRequest & {
     readonly folder: string;
-    readonly listed: ReadonlySet<string>;
+    readonly listed: Listed;
     readonly own: readonly string[];
   },
-): Promise<readonly NamedSnapshot[]> {
+): readonly NamedSnapshot[] {
   const { folder, listed } = facts;
-  const parse = (key: string): ReturnType<typeof parseSnapshotName> =>
-    parseSnapshotName(key.slice(folder.length));
-  const stored = await destination.storedTimes?.(folder, (key) => parse(key) !== null);
   const snapshots = facts.own.flatMap((key) => {
-    const found = parse(key);
+    const found = parseSnapshotName(key.slice(folder.length));
     const isRewound = listed.has(`${key}${REWOUND_SUFFIX}`);
-    return found === null ? [] : [{ ...found, key, isRewound, storedMs: stored?.get(key) }];
+    return found === null ? [] : [{ ...found, key, isRewound, storedMs: listed.get(key) }];
   });
   return withLikelyTimes(snapshots, facts.nowMs).toSorted(
     (a, b) => b.likelyMs - a.likelyMs || b.revision - a.revision,

@@ -43,22 +43,19 @@ export function parseBaseMarkerName(
 const PACKED_NAME =
   /^(.*\.(?:snapshot|hash|rewound|changes|base))(?:\.(?:gz|zip|age|zst|xz|bz2|lz4))+$/s;
 
+/** Returns the name that a file had when it was written, such as `NAME` for `NAME.gz`. */
+export function originalName(name: string): string {
+  return name.endsWith(".changes") ? name : (PACKED_NAME.exec(name)?.[1] ?? name);
+}
+
 /**
- * Maps the name that each file had when it was written to the name that it has now. For example,
- * `NAME.snapshot` maps to `NAME.snapshot.gz` once it is compressed. An uncompressed copy is
- * preferred, because the compression may be unfinished, and after it a format that raftctl reads.
+ * Returns true if `name` should be read instead of `other`, a copy of the same file. An
+ * uncompressed copy is preferred, because the compression may be unfinished, and after it a format
+ * that raftctl reads.
  */
-export function storedNames(names: readonly string[]): ReadonlyMap<string, string> {
-  const stored = new Map<string, string>();
-  for (const name of names) {
-    const original = PACKED_NAME.exec(name)?.[1] ?? name;
-    const other = stored.get(original);
-    const isBetter = name === original || (other !== original && /\.(?:gz|zip)$/.test(name));
-    if (other === undefined || isBetter) {
-      stored.set(original, name);
-    }
-  }
-  return stored;
+export function isBetterCopy(name: string, other: string | undefined): boolean {
+  const original = other === undefined ? name : originalName(name);
+  return name === original || (other !== original && /\.(?:gz|zip)$/.test(name));
 }
 
 /**

@@ -1,9 +1,11 @@
 import { withoutKeptFolder } from "../../utils/kept-backups.ts";
 import { archiveIndexOf } from "../archive/archive-index.ts";
 import { WrongKeysError } from "../archive/encryption-check.ts";
-import { BackupError } from "../backup-error.ts";
+import { FolderContents } from "../archive/folder-contents.ts";
+import { hasCode } from "../backup-error.ts";
 import { newestClaims } from "../cluster-claims.ts";
-import { OTHER_CLUSTERS_FOLDER, storedNames } from "../snapshot-names.ts";
+import { withOriginalNames } from "../original-names.ts";
+import { OTHER_CLUSTERS_FOLDER } from "../snapshot-names.ts";
 import type { SnapshotObject } from "./snapshot-object.ts";
 import { isFolderOf, readableCluster } from "./snapshot-owners.ts";
 
@@ -35,21 +37,24 @@ async function otherOwnerOf(
     return null;
   }
   try {
-    const keys = [...storedNames(await destination.list(folder.key)).keys()];
-    const nameOf = (one: string): string => withoutKeptFolder(one.slice(folder.key.length));
-    const { snapshots, claims } = archiveIndexOf(keys.map(nameOf));
+    const { others } = await FolderContents.of({
+      ...folder,
+      destination: withOriginalNames(destination),
+    });
+    const names = [...others.keys()];
+    const { snapshots, claims } = archiveIndexOf(names.map(withoutKeptFolder));
     const newest = snapshots.toSorted((a, b) => a.timeMs - b.timeMs).at(-1);
-    const newestKey = keys.find((one) => nameOf(one) === newest?.name);
+    const newestName = names.find((one) => withoutKeptFolder(one) === newest?.name);
     const claimed = newestClaims(claims, "snapshots").map((claim) => claim.clusterId);
     const owners =
-      claimed.length > 0 || newestKey === undefined
+      claimed.length > 0 || newestName === undefined
         ? claimed
-        : [await readableCluster({ destination, key: newestKey })];
+        : [await readableCluster({ destination, key: `${folder.key}${newestName}` })];
     return owners.includes(clusterId) ? null : (owners[0] ?? null);
   } catch (error) {
     // A folder that may only be written still gets its backup. The comparison after the upload
     // fails in the same way, and reports it.
-    if (error instanceof BackupError || error instanceof WrongKeysError) {
+    if (hasCode(error, "DENIED") || error instanceof WrongKeysError) {
       return null;
     }
     throw error;

@@ -2,11 +2,15 @@ import { MAINTENANCE } from "../../gen/methods.ts";
 import { EtcdError, type EtcdFailure } from "../../etcd-client/etcd-error.ts";
 import { archiveIndexOf } from "../archive/archive-index.ts";
 import { WrongKeysError } from "../archive/encryption-check.ts";
+import { FolderContents } from "../archive/folder-contents.ts";
+import { indexOf } from "../archive/list-archive.ts";
+import { recentNames } from "../archive/recent-archive.ts";
 import { onePiece } from "../backup-destination.ts";
-import { BackupError } from "../backup-error.ts";
+import { BackupError, hasCode } from "../backup-error.ts";
 import { claimFolder } from "../cluster-claims.ts";
+import { withOriginalNames } from "../original-names.ts";
 import { writeHash } from "../snapshot-hash.ts";
-import { REWOUND_SUFFIX, snapshotName, storedNames } from "../snapshot-names.ts";
+import { REWOUND_SUFFIX, snapshotName } from "../snapshot-names.ts";
 import type { Snapshot } from "../../snapshot-files/snapshot.ts";
 import { readSnapshotStream, type SnapshotStream } from "../../snapshot-files/snapshot-stream.ts";
 import { withoutKeptFolder } from "../../utils/kept-backups.ts";
@@ -126,7 +130,7 @@ async function saveWithHash(
  * Writes a marker beside the new snapshot if the folder has backups with a higher revision than the
  * cluster has reached, as after a restore. The marker makes the snapshot count as the newest
  * despite its lower revision. An encrypted folder is also claimed for the snapshot's cluster. A
- * failure is only reported, because the snapshot itself is complete.
+ * missing permission is only reported, because an account that may only write must be able to save.
  */
 async function markAsNewest(
   folder: SnapshotObject,
@@ -139,10 +143,12 @@ async function markAsNewest(
   try {
     // Kept snapshots count too, because they may outlive all others of an abandoned history.
     const whole = withoutKeptFolder(folder.key);
-    const keys = storedNames(await folder.destination.list(whole)).keys();
-    const { snapshots, files, claims } = archiveIndexOf(
-      [...keys].map((key) => withoutKeptFolder(key.slice(whole.length))),
+    const destination = withOriginalNames(folder.destination);
+    const contents = await FolderContents.of({ destination, key: whole });
+    const { snapshots, claims } = archiveIndexOf(
+      [...contents.others.keys()].map(withoutKeptFolder),
     );
+    const { files } = await indexOf(contents, { after: recentNames(contents) });
     const highest = files.reduce(
       (found, { last }) => Math.max(found, last),
       snapshots.at(-1)?.revision ?? 0,
@@ -161,11 +167,7 @@ async function markAsNewest(
     );
   } catch (error) {
     if (
-      !(
-        error instanceof BackupError ||
-        error instanceof EtcdError ||
-        error instanceof WrongKeysError
-      )
+      !(hasCode(error, "DENIED") || error instanceof EtcdError || error instanceof WrongKeysError)
     ) {
       throw error;
     }

@@ -1,4 +1,5 @@
-import { BackupError } from "../backup-error.ts";
+import { FolderContents } from "../archive/folder-contents.ts";
+import { hasCode } from "../backup-error.ts";
 import { newestClaims, parseClaim } from "../cluster-claims.ts";
 import type { SnapshotOwner } from "../retention.ts";
 import { HASH_SUFFIX, parseSnapshotName } from "../snapshot-names.ts";
@@ -40,7 +41,7 @@ export async function readableCluster(snapshot: SnapshotObject): Promise<string 
   try {
     return await clusterOfSnapshot(snapshot);
   } catch (error) {
-    if (error instanceof BackupError && error.code !== "UNAVAILABLE") {
+    if (hasCode(error, "DENIED", "NO_KEY", "MISSING", "DAMAGED")) {
       return null;
     }
     throw error;
@@ -53,8 +54,10 @@ async function savedUnderClaim(
   clusterId: string | undefined,
 ): Promise<ReadonlySet<string>> {
   const nameOf = (key: string): string => key.slice(folder.length);
-  const stored = await destination.storedTimes?.(folder, (key) => !nameOf(key).includes("/"));
-  const files = [...(stored ?? [])];
+  const { others } = await FolderContents.of({ destination, key: folder });
+  const files = [...others.values()].flatMap(({ name, storedMs }) =>
+    storedMs === undefined || name.includes("/") ? [] : [[`${folder}${name}`, storedMs] as const],
+  );
   const claims = files.flatMap(([key, storedMs]) =>
     parseClaim(nameOf(key)).map((claim) => ({ ...claim, storedMs })),
   );
@@ -68,7 +71,7 @@ async function savedUnderClaim(
   const namedSinceMs = own.storedMs - (claims.length === 1 ? UPLOAD_MAX_MS : 0);
   const saved = files.filter(([key, storedMs]) => {
     const namedMs = parseSnapshotName(nameOf(key))?.timeMs ?? -Infinity;
-    const endedMs = stored?.get(`${key}${HASH_SUFFIX}`) ?? storedMs;
+    const endedMs = others.get(`${nameOf(key)}${HASH_SUFFIX}`)?.storedMs ?? storedMs;
     return endedMs >= own.storedMs && namedMs >= namedSinceMs && namedMs <= storedMs + SKEW_MAX_MS;
   });
   return new Set(saved.map(([key]) => key));

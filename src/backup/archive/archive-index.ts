@@ -1,8 +1,10 @@
+import { withoutKeptFolder } from "../../utils/kept-backups.ts";
 import type { BackupDestination } from "../backup-destination.ts";
 import { type ClusterClaim, parseClaim } from "../cluster-claims.ts";
 import {
   compactTime,
   HASH_SUFFIX,
+  originalName,
   OTHER_CLUSTERS_FOLDER,
   parseBaseMarkerName,
   parseCompactTime,
@@ -15,6 +17,11 @@ export interface ArchiveFolder {
   readonly destination: BackupDestination;
   /** The folder's key prefix in the destination. It ends with a slash, or is empty. */
   readonly key: string;
+  /**
+   * An archive with more change files than this is long: its files are streamed and folded into
+   * spans. The default is one page of a bucket's listing.
+   */
+  readonly shortFilesMax?: number;
 }
 
 export interface SnapshotEntry {
@@ -58,9 +65,12 @@ export interface Place {
   readonly parent: Pick<Place, "run" | "number"> | null;
 }
 
+/** A change file, or a span of consecutive ones, which has the name and place of its last file. */
 export interface ChangeFileEntry {
   /** The change file's name, relative to the archive's folder. */
   readonly name: string;
+  /** The name under which the file is stored, if somebody has compressed it. */
+  readonly storedName?: string;
   readonly first: number;
   readonly last: number;
   /**
@@ -75,6 +85,22 @@ export interface ChangeFileEntry {
   readonly storedMs?: number | undefined;
   /** True if the times in the file come from a wrong clock, and `untilMs` replaces them all. */
   readonly hasWrongTimes?: boolean;
+  /** Present if the entry stands for several files, which `singleFiles` yields. */
+  readonly span?: {
+    readonly firstFile: ChangeFileEntry;
+    readonly lastFile: ChangeFileEntry;
+    /** The least and the most by which a time in a name is ahead of the file's `storedMs`. */
+    readonly leadMinMs: number;
+    readonly leadMaxMs: number;
+  };
+}
+
+export function firstFileOf(entry: ChangeFileEntry): ChangeFileEntry {
+  return entry.span?.firstFile ?? entry;
+}
+
+export function lastFileOf(entry: ChangeFileEntry): ChangeFileEntry {
+  return entry.span?.lastFile ?? entry;
 }
 
 /** A file whose name says that the change file with this run and number was uploaded. */
@@ -88,7 +114,7 @@ export interface Receipt extends Pick<Place, "run" | "number"> {
  * A change file written by release 0.3.0. Its name tells neither which history it continues nor
  * when the cluster was observed.
  */
-interface UnplacedFileEntry extends Omit<ChangeFileEntry, "sinceMs" | "place"> {
+export interface UnplacedFileEntry extends Omit<ChangeFileEntry, "sinceMs" | "place"> {
   readonly writer: string;
 }
 
@@ -104,7 +130,7 @@ export interface BaseMarker {
 
 /**
  * The contents of an archive's folder, as far as the file names tell. Snapshots and change files
- * are sorted by revision, then by time.
+ * are sorted by revision, then by time. Consecutive change files may be folded into spans.
  */
 export interface ArchiveIndex {
   readonly snapshots: readonly SnapshotEntry[];
@@ -112,6 +138,8 @@ export interface ArchiveIndex {
   readonly markers: readonly BaseMarker[];
   readonly receipts: readonly Receipt[];
   readonly claims: readonly ClusterClaim[];
+  /** The hashes and other files that an interrupted deletion of their snapshot has left behind. */
+  readonly strays: readonly { readonly name: string; readonly timeMs: number }[];
   /** The time of the last snapshot in `OTHER_CLUSTERS_FOLDER`, if there is one. */
   readonly otherClusterMs?: number;
 }
@@ -146,9 +174,19 @@ export function placeText({ place, sinceMs, untilMs }: Omit<ChangeFileEntry, "na
 
 export function changeFileEntry(file: Omit<ChangeFileEntry, "name">): ChangeFileEntry {
   const { first, last, untilMs } = file;
+  const milliseconds = String(untilMs % 1000).padStart(3, "0");
+  const start = nameStart(first, last, untilMs);
+  return { ...file, name: `${start}.${milliseconds}Z-${placeText(file)}.changes` };
+}
+
+function nameStart(first: number, last: number, untilMs: number): string {
   const revisions = [first, last].map((one) => String(one).padStart(REVISION_DIGITS, "0"));
-  const time = `${compactTime(untilMs)}.${String(untilMs % 1000).padStart(3, "0")}Z`;
-  return { ...file, name: `changes/${revisions.join("-")}-${time}-${placeText(file)}.changes` };
+  return `changes/${revisions.join("-")}-${compactTime(untilMs)}`;
+}
+
+/** Returns a text that sorts before the names of the change files that begin after a snapshot. */
+export function namesAfter(snapshot: Pick<SnapshotEntry, "revision" | "timeMs">): string {
+  return nameStart(snapshot.revision + 1, snapshot.revision, begunMs(snapshot));
 }
 
 export function receiptName({ untilMs, place }: ChangeFileEntry): string {
@@ -160,53 +198,71 @@ export function fileId({ run, number }: Pick<Place, "run" | "number">): string {
   return `${run} ${number}`;
 }
 
-/**
- * Lists an archive's folder and builds its index from the names alone. Files with unknown names are
- * ignored. Use `listTimedArchive` wherever times matter.
- *
- * @throws BackupError
- */
-export async function listArchive({ destination, key }: ArchiveFolder): Promise<ArchiveIndex> {
-  return archiveIndexOf((await destination.list(key)).map((listed) => listed.slice(key.length)));
+/** A file of an archive's folder, whose names are relative to that folder. */
+interface NamedFile {
+  readonly name: string;
+  readonly storedName?: string;
+  readonly storedMs?: number | undefined;
 }
 
-/**
- * Builds the index of an archive's snapshots and change files from file names that are relative to
- * the archive's folder.
- */
+/** Builds the index of a few files from their names, without spans. */
 export function archiveIndexOf(names: readonly string[]): ArchiveIndex {
-  const besideSnapshots = new Set(names.filter((name) => !name.startsWith("changes/")));
-  const snapshots = [...besideSnapshots].flatMap((name) => {
+  const named = names.map((name) => ({ name }));
+  const files = named.flatMap((file) => parseChangeFile(file) ?? []);
+  return { ...indexBeside(named), files: withPlaces(sortedFiles(files)) };
+}
+
+/** Builds an index of everything except the change files. */
+export function indexBeside(files: readonly NamedFile[]): ArchiveIndex {
+  const storedTimes = new Map(files.map(({ name, storedMs }) => [name, storedMs]));
+  const names = [...storedTimes.keys()].sort();
+  const snapshots = names.flatMap((name) => {
     const found = parseSnapshotName(name);
-    const hasHash = besideSnapshots.has(`${name}${HASH_SUFFIX}`);
-    const isRewound = besideSnapshots.has(`${name}${REWOUND_SUFFIX}`);
+    const hasHash = storedTimes.has(`${name}${HASH_SUFFIX}`);
+    const isRewound = storedTimes.has(`${name}${REWOUND_SUFFIX}`);
+    const storedMs = storedTimes.get(name);
     return found === null
       ? []
-      : [{ ...found, name, timeMs: found.timeMs + 1000, hasHash, isRewound }];
+      : [{ ...found, name, timeMs: found.timeMs + 1000, storedMs, hasHash, isRewound }];
   });
-  const otherClusterMs = [...besideSnapshots]
+  const otherClusterMs = names
     .filter((name) => name.startsWith(OTHER_CLUSTERS_FOLDER))
     .flatMap((name) => parseSnapshotName(name.slice(name.lastIndexOf("/") + 1)) ?? [])
     .reduce((latest, { timeMs }) => Math.max(latest, timeMs + 1000), 0);
   return {
     ...(otherClusterMs > 0 && { otherClusterMs }),
     snapshots: snapshots.sort((a, b) => a.revision - b.revision || a.timeMs - b.timeMs),
-    files: withPlaces(sortedFiles(names.flatMap(parseChangeFileName))),
+    files: [],
     markers: names.flatMap((name) => {
       const found = parseBaseMarkerName(name);
       return found === null ? [] : [{ ...found, name }];
     }),
-    receipts: names.flatMap(parseReceiptName),
+    receipts: names.flatMap((name) => parseReceipt(name, storedTimes.get(name))),
     claims: names.flatMap(parseClaim),
+    strays: straysAmong(names),
   };
 }
 
-function parseReceiptName(name: string): readonly Receipt[] {
+/**
+ * A compressed or kept copy of a snapshot still needs the files beside the original. A kept one
+ * gets them first when it is released.
+ */
+function straysAmong(names: readonly string[]): ArchiveIndex["strays"] {
+  const copies = new Set(names.map((name) => originalName(withoutKeptFolder(name))));
+  return names.flatMap((name) => {
+    const suffix = [HASH_SUFFIX, REWOUND_SUFFIX].find((one) => name.endsWith(one));
+    const snapshot = suffix === undefined ? "" : name.slice(0, -suffix.length);
+    const found = parseSnapshotName(snapshot);
+    return found === null || copies.has(snapshot) ? [] : [{ name, timeMs: found.timeMs }];
+  });
+}
+
+function parseReceipt(name: string, storedMs = Infinity): readonly Receipt[] {
   const [, time = "", run, number] = RECEIPT.exec(name) ?? [];
-  const untilMs = run === undefined ? Number.NaN : parseCompactTime(time);
-  return run === undefined || Number.isNaN(untilMs)
+  const namedMs = run === undefined ? Number.NaN : parseCompactTime(time);
+  return run === undefined || Number.isNaN(namedMs)
     ? []
-    : [{ name, run, number: Number(number), untilMs }];
+    : [{ name, run, number: Number(number), untilMs: Math.min(namedMs, storedMs) }];
 }
 
 /** Returns the start of the second in which a snapshot was begun. */
@@ -231,20 +287,39 @@ export function newestFile(files: readonly ChangeFileEntry[]): ChangeFileEntry |
   );
 }
 
-function parseChangeFileName(name: string): readonly (ChangeFileEntry | UnplacedFileEntry)[] {
-  const [, first, last, time = "", milliseconds, writer = ""] = CHANGE_FILE.exec(name) ?? [];
+/** Returns what the name of a change file says, or null for another file. */
+export function parseChangeFile(named: NamedFile): ChangeFileEntry | UnplacedFileEntry | null {
+  const { name, storedName = name, storedMs } = named;
+  const [, from, to, time = "", milliseconds, writer = ""] = CHANGE_FILE.exec(name) ?? [];
   const untilMs = parseCompactTime(time) + Number(milliseconds);
   if (Number.isNaN(untilMs)) {
-    return [];
+    return null;
   }
-  const file = { name, first: Number(first), last: Number(last), untilMs };
+  const [first, last] = [Number(from), Number(to)];
   const [, run, timeline, number, observedMs, parentRun, parentNumber] = PLACE.exec(writer) ?? [];
   if (run === undefined) {
-    return [{ ...file, writer }];
+    return {
+      name,
+      first,
+      last,
+      untilMs,
+      storedMs,
+      writer,
+      ...(storedName !== name && { storedName }),
+    };
   }
   const parent = parentRun === undefined ? null : { run: parentRun, number: Number(parentNumber) };
   const place = { timeline: Number(timeline), run, number: Number(number), parent };
-  return [{ ...file, sinceMs: untilMs - Number(observedMs), place }];
+  const file = {
+    name,
+    first,
+    last,
+    sinceMs: untilMs - Number(observedMs),
+    untilMs,
+    place,
+    storedMs,
+  };
+  return storedName === name ? file : { ...file, storedName };
 }
 
 /**
@@ -253,7 +328,7 @@ function parseChangeFileName(name: string): readonly (ChangeFileEntry | Unplaced
  * form timeline 0. But after a downgrade, a 0.3.0 archiver continues a file of a later release, and
  * its files then join that file's timeline.
  */
-function withPlaces(
+export function withPlaces(
   files: readonly (ChangeFileEntry | UnplacedFileEntry)[],
 ): readonly ChangeFileEntry[] {
   const endingAt = new Map<number, ChangeFileEntry>();

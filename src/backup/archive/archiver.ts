@@ -1,6 +1,6 @@
 import { exponentialMs } from "../../utils/backoff.ts";
 import { onAbort } from "../../utils/on-abort.ts";
-import { BackupError } from "../backup-error.ts";
+import { BackupError, hasCode } from "../backup-error.ts";
 import { claimFolder } from "../cluster-claims.ts";
 import type { ArchiveFolder, ChangeFileEntry } from "./archive-index.ts";
 import { BaseSnapshots } from "./base-snapshots.ts";
@@ -13,12 +13,14 @@ import {
   type WallClock,
 } from "./change-source.ts";
 import { CheckedClock } from "./checked-clock.ts";
+import { deleteOutdated } from "./deletion.ts";
 import { type FileBuffer, writeOnce } from "./file-buffer.ts";
 import { HistoryHolder } from "./history-hold.ts";
 import { KnownIndex, type OwnHistory } from "./known-index.ts";
-import { deletionTexts, outdatedNames } from "./outdated.ts";
+import { deletionTexts, outdatedFiles } from "./outdated.ts";
 import { Receipts } from "./receipts.ts";
 import { findStart } from "./recorder-start.ts";
+import { fileCountOf } from "./spans.ts";
 import type { Timeline } from "./timeline.ts";
 
 const IDLE_MS = 200;
@@ -34,7 +36,6 @@ const UPKEEP_RETRY = { baseMs: 1000, maxMs: 300_000 };
  * lists 1,000 names per request, so listing costs about one request every 30 seconds.
  */
 const LIST_INTERVAL = { minMs: 30_000, perFileMs: 30, maxMs: 3_600_000 };
-const DELETIONS_AT_ONCE = 16;
 const DELETIONS_PER_BATCH = 1024;
 /**
  * An upload that takes longer than this is reported as a problem, long before its request times
@@ -134,10 +135,11 @@ export class Archiver {
   #lastTimeline = 0;
   #clusterRevision: number | null = null;
   #lookedMs = -Infinity;
-  #outdated: readonly string[] = [];
+  /** The deletion of the files that were outdated at the last listing, until it has ended. */
+  #deletion: AsyncGenerator<readonly string[], void, void> | null = null;
   #uploadBegunMs: number | null = null;
   /** The last uploaded file, with the monotonic time at which its upload ended. */
-  #lastUpload: { readonly name: string; readonly steadyMs: number } | null = null;
+  #lastUpload: { readonly entry: ChangeFileEntry; readonly steadyMs: number } | null = null;
   /** The admitted cluster, and whether the folder has been claimed for it. */
   #cluster: { readonly clusterId: string; isClaimed: boolean } | null = null;
   #isStopping = false;
@@ -392,20 +394,21 @@ export class Archiver {
     try {
       bytes = await buffer.read(entry);
     } catch (error) {
-      if (!(error instanceof BackupError && ["DAMAGED", "MISSING"].includes(error.code))) {
+      if (!hasCode(error, "DAMAGED", "MISSING")) {
         throw error;
       }
       report({ event: "gap", message: error.message });
       await buffer.remove(entry);
       return;
     }
+    const beginsTimeline = entry.place.number === 0 && entry.place.parent === null;
     this.#uploadBegunMs = clock.steadyMs();
     try {
       if (this.#cluster?.isClaimed === false) {
         await claimFolder(folder, { ...this.#cluster, of: "changes" }, this.#known.index.claims);
         this.#cluster.isClaimed = true;
       }
-      if (entry.place.number === 0 && entry.place.parent === null) {
+      if (beginsTimeline) {
         // Without a receipt, a loss at the end of a timeline would look like a part of the gap.
         await this.#receipts.write();
       }
@@ -415,7 +418,11 @@ export class Archiver {
     }
     this.#known.uploaded(entry);
     this.#receipts.uploaded(entry);
-    this.#lastUpload = { name: entry.name, steadyMs: clock.steadyMs() };
+    this.#lastUpload = { entry, steadyMs: clock.steadyMs() };
+    if (beginsTimeline) {
+      // This shows the timeline to a restore that lists only higher revisions.
+      await this.#receipts.write();
+    }
     await buffer.remove(entry);
   }
 
@@ -445,7 +452,8 @@ export class Archiver {
   async #lookForSnapshots(bases: BaseSnapshots, signal: AbortSignal): Promise<void> {
     const nowMs = this.#dependencies.clock.steadyMs();
     const { minMs, perFileMs, maxMs } = LIST_INTERVAL;
-    const intervalMs = Math.min(maxMs, Math.max(minMs, perFileMs * this.#known.index.files.length));
+    const count = this.#known.index.files.reduce((sum, entry) => sum + fileCountOf(entry), 0);
+    const intervalMs = Math.min(maxMs, Math.max(minMs, perFileMs * count));
     if (this.#connectedHistory() === null || nowMs - this.#lookedMs < intervalMs) {
       return;
     }
@@ -502,9 +510,9 @@ export class Archiver {
 
   async #list(): Promise<void> {
     const upload = this.#lastUpload;
-    await this.#known.list(() => this.#clock.now());
+    await this.#known.list(this.#clock, upload === null ? [] : [upload.entry.place]);
     const { index } = this.#known;
-    const uploaded = index.files.findLast(({ name }) => name === upload?.name);
+    const uploaded = index.files.findLast(({ name }) => name === upload?.entry.name);
     if (upload !== null && uploaded?.storedMs !== undefined) {
       this.#clock.sawStorage(uploaded.storedMs, upload.steadyMs);
     }
@@ -513,40 +521,35 @@ export class Archiver {
     // Until the destination's time is known, no file is old by its clock.
     const storedNowMs = storedMs ?? -Infinity;
     const second = { nowMs: this.#clock.now(), storedNowMs, storedSinceMs: storedNowMs - keepMs };
-    this.#outdated = upload === null ? [] : outdatedNames(index, namedMs - keepMs, second);
+    if (upload !== null) {
+      const outdated = outdatedFiles(index, namedMs - keepMs, second);
+      await this.#deletion?.return();
+      this.#deletion = deleteOutdated(this.#dependencies.folder, outdated);
+    }
   }
 
-  /**
-   * Deletes the next batch of outdated files. If a deletion is refused, for example by S3 Object
-   * Lock, the remaining files are not tried again before the next listing.
-   */
+  /** Deletes the next batch of outdated files. After a failure, the rest waits for a listing. */
   async #deleteSome(signal: AbortSignal): Promise<void> {
-    const { destination, key } = this.#dependencies.folder;
-    const names = this.#outdated.slice(0, DELETIONS_PER_BATCH);
-    if (names.length === 0) {
-      return;
-    }
-    this.#outdated = this.#outdated.slice(names.length);
-    let done = 0;
+    const names: string[] = [];
     try {
-      while (done < names.length && !signal.aborted) {
-        // Outdated change files are deleted in parallel, but snapshots one by one, and they come
-        // first. If the storage refuses to delete a snapshot, deleting stops there, so the change
-        // files that follow that snapshot are kept.
-        const count = names[done]?.endsWith(".changes") === true ? DELETIONS_AT_ONCE : 1;
-        const some = names.slice(done, done + count);
-        await Promise.all(some.map((name) => destination.delete(`${key}${name}`)));
-        done += some.length;
+      while (this.#deletion !== null && names.length < DELETIONS_PER_BATCH && !signal.aborted) {
+        const { done, value } = await this.#deletion.next();
+        if (done === true) {
+          this.#deletion = null;
+          this.#succeed("delete");
+        } else {
+          names.push(...value);
+        }
       }
-      this.#succeed("delete");
     } catch (error) {
-      this.#outdated = [];
+      this.#deletion = null;
       this.#fail("delete", error, signal);
-    } finally {
-      this.#known.deleted(names.slice(0, done));
-      for (const message of deletionTexts(names.slice(0, done), this.#options.keepMs)) {
-        this.#dependencies.report({ event: "deletion", message });
-      }
+    }
+    if (names.length > 0) {
+      this.#known.deleted(names);
+    }
+    for (const message of deletionTexts(names, this.#options.keepMs)) {
+      this.#dependencies.report({ event: "deletion", message });
     }
   }
 

@@ -1,4 +1,4 @@
-import { BackupError } from "../backup-error.ts";
+import { hasCode } from "../backup-error.ts";
 import { readHash } from "../snapshot-hash.ts";
 import { baseMarkerName, parseSnapshotName } from "../snapshot-names.ts";
 import { SKEW_MAX_MS } from "../wrong-clocks.ts";
@@ -118,14 +118,16 @@ export class BaseSnapshots {
       }
       saved = await readHash(folder.destination, `${folder.key}${snapshot.name}`);
     } catch (error) {
-      if (!(error instanceof BackupError) || error.code === "UNAVAILABLE") {
+      if (hasCode(error, "DAMAGED", "MISSING")) {
+        return false;
+      }
+      if (!hasCode(error, "DENIED", "NO_KEY")) {
         throw error;
       }
-      // REFUSED occurs if the archiver only has the public encryption key, and so cannot read the
-      // snapshot's hash. The snapshot is then accepted if the archiver saw the cluster at the
-      // snapshot's revision when it was saved, and is otherwise left undecided (null). A damaged or
-      // missing snapshot is rejected.
-      return error.code === "REFUSED" ? wasObserved(snapshot, history) || null : false;
+      // An archiver that only has the public encryption key cannot read the snapshot's hash. The
+      // snapshot is then accepted if the archiver saw the cluster at the snapshot's revision when it
+      // was saved, and is otherwise left undecided.
+      return wasObserved(snapshot, history) || null;
     }
     const hash = await this.#proved(proved.run).connection.hash(snapshot.revision);
     return hash === null ? wasObserved(snapshot, history) || null : hash === saved;

@@ -1,49 +1,12 @@
 import { SKEW_MAX_MS } from "../wrong-clocks.ts";
 import {
-  type ArchiveFolder,
   type ArchiveIndex,
   type ChangeFileEntry,
-  listArchive,
+  firstFileOf,
   type SnapshotEntry,
 } from "./archive-index.ts";
 import { runsOf } from "./histories.ts";
-
-/** Lists an archive's folder, and checks the times in its names. @throws BackupError */
-export async function listTimedArchive(
-  folder: ArchiveFolder,
-  now: () => number = Date.now,
-): Promise<ArchiveIndex> {
-  return await withCheckedTimes(folder, await listArchive(folder), now);
-}
-
-/**
- * Adds the times at which the destination stored the files of an index, and corrects the times that
- * come from a wrong clock.
- *
- * @throws BackupError
- */
-export async function withCheckedTimes(
-  { destination, key }: ArchiveFolder,
-  index: ArchiveIndex,
-  now: () => number = Date.now,
-): Promise<ArchiveIndex> {
-  if (index.files.length === 0 && index.snapshots.length === 0) {
-    return index;
-  }
-  const isWanted = (one: string): boolean => /\.(?:snapshot|changes|uploaded)$/.test(one);
-  const stored = await destination.storedTimes?.(key, isWanted);
-  const storedMs = (name: string): number | undefined => stored?.get(`${key}${name}`);
-  const timed = {
-    ...index,
-    snapshots: index.snapshots.map((one) => ({ ...one, storedMs: storedMs(one.name) })),
-    files: index.files.map((one) => ({ ...one, storedMs: storedMs(one.name) })),
-    receipts: index.receipts.map((one) => ({
-      ...one,
-      untilMs: Math.min(one.untilMs, storedMs(one.name) ?? Infinity),
-    })),
-  };
-  return withoutWrongTimes(timed, now());
-}
+import { fileCountOf, leadsOf } from "./spans.ts";
 
 /**
  * Corrects the change files and base snapshots that were named by a wrong clock. Their
@@ -51,7 +14,7 @@ export async function withCheckedTimes(
  * only be restored by revision. Otherwise such a file would count as the newest, would never get
  * old, and would be restored for a time at which the cluster had other data.
  */
-function withoutWrongTimes(index: ArchiveIndex, nowMs: number): ArchiveIndex {
+export function withCheckedTimes(index: ArchiveIndex, nowMs: number): ArchiveIndex {
   const { snapshots, files, markers } = index;
   const bounds = { nowMs, usualMs: usualLeadMs(files) };
   const corrected = new Map<ChangeFileEntry, ChangeFileEntry>();
@@ -91,9 +54,17 @@ interface Bounds {
   readonly usualMs: number;
 }
 
+/** Returns the median, for which the last file of a span speaks for all its files. */
 function usualLeadMs(files: readonly ChangeFileEntry[]): number {
-  const leads = Float64Array.from(files, ({ untilMs, storedMs = untilMs }) => untilMs - storedMs);
-  return Math.max(0, leads.sort()[(leads.length - 1) >> 1] ?? 0);
+  const leadOf = ({ untilMs, storedMs = untilMs }: ChangeFileEntry): number => untilMs - storedMs;
+  let left = files.reduce((count, file) => count + fileCountOf(file), 0) / 2;
+  for (const file of files.toSorted((a, b) => leadOf(a) - leadOf(b))) {
+    left -= fileCountOf(file);
+    if (left <= 0) {
+      return Math.max(0, leadOf(file));
+    }
+  }
+  return 0;
 }
 
 /**
@@ -119,7 +90,8 @@ function* pastFiles(
 ): Generator<readonly [ChangeFileEntry, number], void, void> {
   const storedAt = ({ untilMs, storedMs }: ChangeFileEntry): number =>
     storedMs === undefined ? untilMs : storedMs + usualMs;
-  const isLate = (file: ChangeFileEntry): boolean => storedAt(file) - file.untilMs > SKEW_MAX_MS;
+  const isLate = (file: ChangeFileEntry): boolean =>
+    usualMs - leadsOf(file).leadMaxMs > SKEW_MAX_MS;
   const past = new Set<ChangeFileEntry>();
   for (const run of runs.values()) {
     const parent = run[0]?.place.parent;
@@ -154,7 +126,9 @@ function* futureFiles(
     const [first] = stretch;
     // A jump of the archiver's clock begins a new stretch. So if only a part of one disagrees with
     // the destination, the destination's clock was wrong.
-    const isDisputed = stretch.every((file) => byStorage(file) < Infinity);
+    const isDisputed = stretch.every(
+      (file) => leadsOf(file).leadMinMs - bounds.usualMs > SKEW_MAX_MS,
+    );
     if (first === undefined || !(isDisputed || isFuture(first))) {
       nextMs = first?.sinceMs ?? null;
       continue;
@@ -195,6 +169,6 @@ function successorMs(
       (place.timeline === end.place.timeline && first > end.last + 1) ||
       (place.parent?.run === end.place.run && place.parent.number === end.place.number));
   return files
-    .filter((file) => follows(file) && !isFuture(file))
+    .filter((file) => follows(file) && !isFuture(firstFileOf(file)))
     .reduce((earliest, { sinceMs }) => Math.min(earliest, sinceMs), Infinity);
 }

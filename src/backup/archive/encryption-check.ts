@@ -1,6 +1,6 @@
 import type { ArchiveFolder } from "./archive-index.ts";
 import type { BackupDestination } from "../backup-destination.ts";
-import { BackupError } from "../backup-error.ts";
+import { BackupError, hasCode } from "../backup-error.ts";
 import { pause } from "../../utils/pause.ts";
 
 /**
@@ -36,8 +36,7 @@ export async function checkedForWriting(
     try {
       isChecked ||= (await destination.checkEncryption?.()) ?? true;
     } catch (error) {
-      const isRefused = error instanceof BackupError && error.code === "REFUSED";
-      throw isRefused ? new WrongKeysError(error.message, { cause: error }) : error;
+      throw hasCode(error, "NO_KEY") ? new WrongKeysError(error.message, { cause: error }) : error;
     }
   };
   const answered = new AbortController();
@@ -59,15 +58,13 @@ export async function checkedForWriting(
   const checking: BackupDestination = {
     encrypts: destination.encrypts === true,
     locationOf: (name) => destination.locationOf(name),
-    storedTimes: async (folder, isWanted) =>
-      (await destination.storedTimes?.(folder, isWanted)) ?? new Map(),
     write: (name, pieces) => destination.write(name, pieces),
     read: (name) => destination.read(name),
     delete: (name) => destination.delete(name),
-    list: async (folder) => {
-      const keys = await destination.list(folder);
+    list: (folder) => destination.list(folder),
+    async *listing(prefix, options) {
       await check();
-      return keys;
+      yield* destination.listing(prefix, options);
     },
   };
   return { destination: checking, key };

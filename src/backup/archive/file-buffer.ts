@@ -1,6 +1,6 @@
-import { type BackupDestination, joinPieces, onePiece } from "../backup-destination.ts";
-import { BackupError } from "../backup-error.ts";
-import { type ArchiveFolder, type ChangeFileEntry, listArchive } from "./archive-index.ts";
+import { type BackupDestination, joinPieces, keysIn, onePiece } from "../backup-destination.ts";
+import { BackupError, hasCode } from "../backup-error.ts";
+import { type ArchiveFolder, archiveIndexOf, type ChangeFileEntry } from "./archive-index.ts";
 import { decodeChangeFile } from "./change-file.ts";
 
 /** Change files that wait for their upload, on the archiver's own disk. They survive a restart. */
@@ -19,7 +19,7 @@ export class FileBuffer {
   /** Opens the buffer, including the files that an earlier process has left. @throws BackupError */
   static async open(disk: BackupDestination, bytesMax: number): Promise<FileBuffer> {
     const opened = new FileBuffer(disk, bytesMax);
-    for (const entry of (await listArchive({ destination: disk, key: "" })).files) {
+    for (const entry of archiveIndexOf(await keysIn(disk, "")).files) {
       opened.#count(entry, (await joinPieces(disk.read(entry.name))).length);
     }
     return opened;
@@ -116,16 +116,14 @@ async function compareStored(
   try {
     return (await joinPieces(destination.read(key))).equals(bytes) ? "stored" : "different";
   } catch (error) {
-    const code = error instanceof BackupError ? error.code : null;
-    if (code === "MISSING" || code === "DAMAGED") {
-      return code === "MISSING" ? "missing" : "different";
+    if (hasCode(error, "MISSING", "DAMAGED")) {
+      return error.code === "MISSING" ? "missing" : "different";
     }
-    if (code !== "REFUSED") {
+    if (!hasCode(error, "DENIED", "NO_KEY")) {
       throw error;
     }
     // An archiver that only has the public encryption key cannot read back a file that it has
     // written, so it can only check that the file is listed.
-    const listed = await destination.list(key.slice(0, key.lastIndexOf("/") + 1));
-    return listed.includes(key) ? "stored" : "missing";
+    return (await keysIn(destination, key)).includes(key) ? "stored" : "missing";
   }
 }

@@ -1,6 +1,7 @@
 import {
   begunMs,
   type ChangeFileEntry,
+  firstFileOf,
   type SnapshotEntry,
   UNPLACED_RUN,
 } from "./archive-index.ts";
@@ -57,10 +58,8 @@ export function filesAfterHoles(
 }
 
 /** Returns true if `before` is the file that was written just before, or if there was none. */
-export function continues(
-  { place }: ChangeFileEntry,
-  before: ChangeFileEntry | undefined,
-): boolean {
+export function continues(file: ChangeFileEntry, before: ChangeFileEntry | undefined): boolean {
+  const { place } = firstFileOf(file);
   const expected = place.number === 0 ? place.parent : { run: place.run, number: place.number - 1 };
   return (
     expected === null ||

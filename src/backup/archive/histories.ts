@@ -2,6 +2,7 @@ import {
   type ArchiveIndex,
   begunMs,
   type ChangeFileEntry,
+  firstFileOf,
   newestFile,
   type SnapshotEntry,
   UNPLACED_RUN,
@@ -205,12 +206,16 @@ function pathTo(last: string, runs: Runs, index: ArchiveIndex): History {
     commonUntil.set(parent.run, Math.min(forkRevision, commonUntil.get(run) ?? 0));
   }
   const files = parts.reverse().flat();
-  const snapshots = index.snapshots.filter((snapshot) => {
-    const markers = index.markers.filter((marker) => marker.snapshot === snapshot.name);
-    return last === UNPLACED_RUN
-      ? markers.length === 0 && fitsUnplaced(snapshot, files)
-      : markers.some(({ run }) => snapshot.revision <= (commonUntil.get(run) ?? 0));
-  });
+  /** For each marked snapshot, the highest revision with which it is a base of this history. */
+  const usableUntil = new Map<string, number>();
+  for (const { snapshot, run } of index.markers) {
+    usableUntil.set(snapshot, Math.max(usableUntil.get(snapshot) ?? 0, commonUntil.get(run) ?? 0));
+  }
+  const snapshots = index.snapshots.filter((snapshot) =>
+    last === UNPLACED_RUN
+      ? !usableUntil.has(snapshot.name) && fitsUnplaced(snapshot, files)
+      : snapshot.revision <= (usableUntil.get(snapshot.name) ?? -1),
+  );
   // Find the newest change file. The files that one archiver process has written are listed in the
   // order of writing, even if the clock was set back, so it is the last one. That order does not
   // hold for the files of release 0.3.0 (`UNPLACED_RUN`), so those are searched.
@@ -257,7 +262,7 @@ function timelineName(history: History, run: string, newer: readonly History[]):
   const forkMs = history.files[history.sharedCount - 1]?.untilMs ?? 0;
   const concurrent = relatives.find(({ files }) => {
     const own = files.find((file, at) => file !== history.files[at] && file.untilMs > forkMs);
-    return own !== undefined && own.untilMs <= history.untilMs;
+    return own !== undefined && firstFileOf(own).untilMs <= history.untilMs;
   });
   const plain = history.timeline ?? "";
   return relatives.length === 0 ? plain : (concurrent?.timeline ?? `${plain}-${run}`);

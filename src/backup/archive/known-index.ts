@@ -4,11 +4,24 @@ import {
   archiveIndexOf,
   type BaseMarker,
   type ChangeFileEntry,
+  firstFileOf,
+  type Place,
   sortedFiles,
 } from "./archive-index.ts";
-import { listTimedArchive } from "./checked-times.ts";
+import type { WallClock } from "./change-source.ts";
+import { withCheckedTimes } from "./checked-times.ts";
+import { FolderContents } from "./folder-contents.ts";
 import { historiesOf, type History, historyOfRun, lacksSnapshot, reachesOf } from "./histories.ts";
+import { indexOf } from "./list-archive.ts";
+import { recentNames } from "./recent-archive.ts";
+import { containedIn } from "./spans.ts";
 import { type Timeline, timelineOf } from "./timeline.ts";
+
+/**
+ * How often all change files of a long archive are listed. In between, only the recent ones are,
+ * since older ones change only if somebody else deletes them.
+ */
+const WHOLE_LISTING_MS = 86_400_000;
 
 /** The snapshots and change files that an archiver is adding to, as far as they are uploaded. */
 export interface OwnHistory extends History {
@@ -26,10 +39,12 @@ export interface OwnHistory extends History {
 export class KnownIndex {
   readonly #folder: ArchiveFolder;
   #listed: ArchiveIndex = archiveIndexOf([]);
+  /** The change files of `#listed` with the times in their names, which may be wrong. */
+  #named: readonly ChangeFileEntry[] = [];
+  #wholeListingMs = -Infinity;
   #uploaded: ChangeFileEntry[] = [];
   /**
    * Caches results that are computed from the index on demand. Each change of the index clears it.
-   * Computing them is expensive, since a week has over 100,000 files.
    */
   #derived: {
     index?: ArchiveIndex;
@@ -54,8 +69,9 @@ export class KnownIndex {
   /** Returns the index of the archive as it will be once the `buffered` files are uploaded. */
   indexWith(buffered: readonly ChangeFileEntry[]): ArchiveIndex {
     const added = new Map([...this.#uploaded, ...buffered].map((file) => [file.name, file]));
-    const listed = this.#listed.files.filter(({ name }) => !added.has(name));
-    return { ...this.#listed, files: sortedFiles([...listed, ...added.values()]) };
+    const isListed = containedIn(this.#listed.files);
+    const unlisted = [...added.values()].filter((file) => !isListed(file));
+    return { ...this.#listed, files: sortedFiles([...this.#listed.files, ...unlisted]) };
   }
 
   /**
@@ -76,10 +92,24 @@ export class KnownIndex {
     return this.#derived.own.history;
   }
 
-  /** Lists the folder again and replaces the cached index. @throws BackupError */
-  async list(now: () => number): Promise<void> {
+  /**
+   * Lists the folder again and replaces the cached index.
+   *
+   * @param single The files that must not become part of a span.
+   * @throws BackupError
+   */
+  async list(clock: Pick<WallClock, "now" | "steadyMs">, single: readonly Place[]): Promise<void> {
     const before = new Set(this.#uploaded);
-    this.#listed = await listTimedArchive(this.#folder, now);
+    const begunMs = clock.steadyMs();
+    const contents = await FolderContents.of(this.#folder);
+    const recent = begunMs - this.#wholeListingMs < WHOLE_LISTING_MS ? recentNames(contents) : "";
+    // After a rollback, this archiver's new files may have lower revisions than all snapshots.
+    const after = [...before].every(({ name }) => name > recent) ? recent : "";
+    const known = this.#named.filter((entry) => firstFileOf(entry).name <= after);
+    const index = await indexOf(contents, { after, known, single });
+    this.#named = index.files;
+    this.#listed = withCheckedTimes(index, clock.now());
+    this.#wholeListingMs = after === "" ? begunMs : this.#wholeListingMs;
     // A file that was uploaded while the folder was being listed may be missing from the listing,
     // so such files stay in the archiver's own list of uploads.
     this.#uploaded = this.#uploaded.filter((file) => !before.has(file));
@@ -96,17 +126,22 @@ export class KnownIndex {
     this.#derived = {};
   }
 
+  /** Forgets deleted files. A span is outdated as a whole, so it goes with its first file. */
   deleted(names: readonly string[]): void {
     const gone = new Set(names);
     const isLeft = ({ name }: { readonly name: string }): boolean => !gone.has(name);
-    const { snapshots, files, markers, receipts, claims } = this.#listed;
+    const isWhole = (entry: ChangeFileEntry): boolean => isLeft(firstFileOf(entry));
+    const { snapshots, files, markers, receipts, strays, claims } = this.#listed;
     this.#listed = {
       claims,
+      strays: strays.filter(isLeft),
       receipts: receipts.filter(isLeft),
       snapshots: snapshots.filter(isLeft),
-      files: files.filter(isLeft),
+      files: files.filter(isWhole),
       markers: markers.filter(isLeft),
     };
+    // A span whose deletion stops halfway is found again by the next listing of all files.
+    this.#named = this.#named.filter(isWhole);
     this.#uploaded = this.#uploaded.filter(isLeft);
     this.#derived = {};
   }

@@ -1,9 +1,10 @@
-import { HASH_SUFFIX, parseSnapshotName, REWOUND_SUFFIX } from "../snapshot-names.ts";
+import { parseSnapshotName } from "../snapshot-names.ts";
 import { SKEW_MAX_MS } from "../wrong-clocks.ts";
 import {
   type ArchiveIndex,
   type BaseMarker,
   begunMs,
+  type ChangeFileEntry,
   fileId,
   type SnapshotEntry,
 } from "./archive-index.ts";
@@ -22,19 +23,25 @@ export interface SecondClock {
 /** The age of a snapshot is unknown if its times are in the future. */
 type Age = "old" | "young" | "unknown";
 
+export interface Outdated {
+  readonly snapshots: readonly SnapshotEntry[];
+  readonly markers: readonly BaseMarker[];
+  /** The names of receipts, and of the files that deleted snapshots have left behind. */
+  readonly others: readonly string[];
+  readonly files: readonly ChangeFileEntry[];
+}
+
 /**
- * Returns the names of the files that no restore to `sinceMs` or later needs. A history (a set of
+ * Returns the files that no restore to `sinceMs` or later needs. A history (a set of
  * snapshots and change files that belong together) is kept from its newest checked snapshot that
  * is at least that old, by its name and by the destination's clock. It is not kept at all if it
- * ended before such a snapshot of the archive. Change files come last in the result, so that
- * deleting in this order never leaves a snapshot, a marker or a receipt without the changes that it
- * refers to.
+ * ended before such a snapshot of the archive.
  */
-export function outdatedNames(
+export function outdatedFiles(
   index: ArchiveIndex,
   sinceMs: number,
   second: SecondClock = { nowMs: Infinity, storedNowMs: Infinity, storedSinceMs: sinceMs },
-): readonly string[] {
+): Outdated {
   const { nowMs, storedNowMs, storedSinceMs } = second;
   const ageOf = ({ timeMs, storedMs }: SnapshotEntry): Age => {
     if (storedMs !== undefined && storedMs > storedNowMs + SKEW_MAX_MS) {
@@ -54,7 +61,7 @@ export function outdatedNames(
   // takes the place of no older one.
   const old = index.snapshots.filter((snapshot) => snapshot.hasHash && ageOf(snapshot) === "old");
   if (old.length === 0) {
-    return [];
+    return { snapshots: [], markers: [], others: [], files: [] };
   }
   const keptMs = Math.max(...old.map(savedMs));
   const isKept = ({
@@ -103,14 +110,16 @@ export function outdatedNames(
     );
   };
   const isNeeded = new Map(index.files.map(({ name, place }) => [fileId(place), needed.has(name)]));
-  return [
-    ...snapshots.flatMap(namesOf),
-    ...[
-      ...index.markers.filter(isOrphan),
-      ...index.receipts.filter((one) => !(isNeeded.get(fileId(one)) ?? one.untilMs >= keptMs)),
-      ...index.files.filter(({ name }) => !needed.has(name)),
-    ].map(({ name }) => name),
+  const others = [
+    ...index.receipts.filter((one) => !(isNeeded.get(fileId(one)) ?? one.untilMs >= keptMs)),
+    ...index.strays.filter(({ timeMs }) => timeMs < keptMs),
   ];
+  return {
+    snapshots,
+    markers: index.markers.filter(isOrphan),
+    others: others.map(({ name }) => name),
+    files: index.files.filter(({ name }) => !needed.has(name)),
+  };
 }
 
 function neededNames(
@@ -130,14 +139,6 @@ function neededNames(
       ? [...snapshots, ...files]
       : [...snapshots.slice(at), ...filesAfter(files, kept), ...files.slice(-1)];
   return needed.map(({ name }) => name);
-}
-
-function namesOf({ name, hasHash, isRewound }: SnapshotEntry): readonly string[] {
-  return [
-    ...(hasHash ? [`${name}${HASH_SUFFIX}`] : []),
-    name,
-    ...(isRewound ? [`${name}${REWOUND_SUFFIX}`] : []),
-  ];
 }
 
 /** Returns sentences that tell the user which files were deleted as outdated. */

@@ -1,6 +1,7 @@
 import type { SnapshotEntry } from "./archive-index.ts";
 import type { ChangeFile, LeaseReading } from "./change-file.ts";
-import type { PlannedFile, RestorePlan } from "./restore-plan.ts";
+import type { PlannedFile } from "./planned-files.ts";
+import type { RestorePlan } from "./restore-plan.ts";
 
 interface PlannedReading extends Omit<LeaseReading, "timeMs"> {
   readonly isRestored: boolean;

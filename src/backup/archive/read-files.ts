@@ -1,5 +1,5 @@
 import { joinPieces } from "../backup-destination.ts";
-import { BackupError } from "../backup-error.ts";
+import { BackupError, hasCode } from "../backup-error.ts";
 import type { ArchiveFolder, ChangeFileEntry } from "./archive-index.ts";
 import { type ChangeFile, decodeChangeFile } from "./change-file.ts";
 
@@ -9,38 +9,28 @@ import { type ChangeFile, decodeChangeFile } from "./change-file.ts";
  */
 const READ_AHEAD = 8;
 
-export interface ReadFile<Entry extends ChangeFileEntry> {
-  readonly entry: Entry;
-  /**
-   * The decoded file, or an error if it is damaged or has disappeared since the folder was listed.
-   */
-  readonly file: ChangeFile | BackupError;
-}
+/** The decoded file, or an error if it is damaged or has disappeared since the folder was listed. */
+type ReadFile = ChangeFile | BackupError;
 
 /**
- * Reads change files and yields them in the given order.
- *
- * @throws BackupError if the folder cannot be read.
+ * Yields single change files in the given order, each with its read, which has already begun. The
+ * read throws a BackupError if the folder cannot be read.
  */
 export async function* readChangeFiles<Entry extends ChangeFileEntry>(
   folder: ArchiveFolder,
-  entries: readonly Entry[],
-): AsyncGenerator<ReadFile<Entry>, void, void> {
-  const reads: Promise<ReadFile<Entry>>[] = [];
-  for (const entry of entries) {
+  entries: AsyncIterable<Entry>,
+): AsyncGenerator<{ readonly entry: Entry; readonly read: Promise<ReadFile> }, void, void> {
+  const begun: { readonly entry: Entry; readonly read: Promise<ReadFile> }[] = [];
+  for await (const entry of entries) {
     const read = readChangeFile(folder, entry);
     // Files are read ahead, so a read may fail before anything awaits it. This empty handler
     // prevents an unhandled rejection. The error is still thrown when the read is awaited, unless
     // the caller stops before that.
     read.catch(() => undefined);
-    reads.push(read);
-    for (const oldest of reads.splice(0, reads.length - READ_AHEAD)) {
-      yield await oldest;
-    }
+    begun.push({ entry, read });
+    yield* begun.splice(0, begun.length - READ_AHEAD);
   }
-  for (const read of reads) {
-    yield await read;
-  }
+  yield* begun;
 }
 
 /**
@@ -48,16 +38,15 @@ export async function* readChangeFiles<Entry extends ChangeFileEntry>(
  *
  * @throws BackupError if the folder cannot be read.
  */
-export async function readChangeFile<Entry extends ChangeFileEntry>(
-  { destination, key }: ArchiveFolder,
-  entry: Entry,
-): Promise<ReadFile<Entry>> {
-  const location = destination.locationOf(`${key}${entry.name}`);
+export async function readChangeFile(
+  folder: ArchiveFolder,
+  entry: ChangeFileEntry,
+): Promise<ReadFile> {
+  const { destination } = folder;
+  const key = storedKeyOf(folder, entry);
+  const location = destination.locationOf(key);
   try {
-    const file = decodeChangeFile(
-      location,
-      await joinPieces(destination.read(`${key}${entry.name}`)),
-    );
+    const file = decodeChangeFile(location, await joinPieces(destination.read(key)));
     if (file.first !== entry.first || file.last !== entry.last) {
       throw new BackupError(
         "DAMAGED",
@@ -70,13 +59,17 @@ export async function readChangeFile<Entry extends ChangeFileEntry>(
         `${location} is damaged: it was written as ${file.history.place}, for another place in the archive`,
       );
     }
-    return { entry, file: entry.hasWrongTimes === true ? atTime(file, entry.untilMs) : file };
+    return entry.hasWrongTimes === true ? atTime(file, entry.untilMs) : file;
   } catch (error) {
-    if (error instanceof BackupError && (error.code === "DAMAGED" || error.code === "MISSING")) {
-      return { entry, file: error };
+    if (hasCode(error, "DAMAGED", "MISSING")) {
+      return error;
     }
     throw error;
   }
+}
+
+export function storedKeyOf({ key }: ArchiveFolder, entry: ChangeFileEntry): string {
+  return `${key}${entry.storedName ?? entry.name}`;
 }
 
 /** Replaces all times in a change file. */

@@ -1,4 +1,4 @@
-import { BackupError } from "../backup-error.ts";
+import { BackupError, hasCode } from "../backup-error.ts";
 import { type ClusterClaim, newestClaims } from "../cluster-claims.ts";
 import { SKEW_MAX_MS } from "../wrong-clocks.ts";
 import type { ArchiveFolder, ArchiveIndex, ChangeFileEntry } from "./archive-index.ts";
@@ -64,9 +64,7 @@ async function readFile(
   { folder, buffer }: Places,
 ): Promise<ChangeFile | BackupError> {
   const buffered = await readChangeFile(buffer.folder, entry);
-  return buffered.file instanceof BackupError
-    ? (await readChangeFile(folder, entry)).file
-    : buffered.file;
+  return buffered instanceof BackupError ? await readChangeFile(folder, entry) : buffered;
 }
 
 /**
@@ -77,7 +75,7 @@ async function unlessUnreadable<T>(reading: Promise<T>): Promise<T | BackupError
   try {
     return await reading;
   } catch (error) {
-    if (error instanceof BackupError && error.code !== "UNAVAILABLE") {
+    if (hasCode(error, "DENIED", "NO_KEY", "MISSING", "DAMAGED")) {
       return error;
     }
     throw error;

@@ -1,17 +1,20 @@
-import { assert, assertNever } from "../../utils/assert.ts";
+import { assertNever } from "../../utils/assert.ts";
 import type { KeyValue } from "../../model/key-value.ts";
-import { BackupError } from "../backup-error.ts";
+import { BackupError, hasCode } from "../backup-error.ts";
 import {
   type ArchiveFolder,
   begunMs,
   type ChangeFileEntry,
+  lastFileOf,
   newestFile,
   type SnapshotEntry,
 } from "./archive-index.ts";
 import { type ChangeFile, type Mark, MARKS_APART_MAX_MS } from "./change-file.ts";
-import { filesAfter, filesAfterHoles, isSequence } from "./following-files.ts";
+import { singleFiles } from "./folder-contents.ts";
+import { continues, filesAfter, filesAfterHoles, isSequence } from "./following-files.ts";
 import type { History } from "./histories.ts";
-import { readChangeFiles } from "./read-files.ts";
+import { PlannedFiles } from "./planned-files.ts";
+import { readChangeFiles, storedKeyOf } from "./read-files.ts";
 import { timeText } from "./timeline.ts";
 
 /**
@@ -31,15 +34,6 @@ export type RestoreTarget =
   | { readonly kind: "revision"; readonly revision: number }
   | { readonly kind: "time"; readonly timeMs: number };
 
-export interface PlannedFile extends ChangeFileEntry {
-  /**
-   * True if the restore must not compare the timestamps in this change file with the time to be
-   * restored, because the file is known to be earlier or because no time was requested. The
-   * timestamps may be wrong if the archiver's clock was ahead.
-   */
-  readonly isAnyTimeRestored: boolean;
-}
-
 /**
  * Describes how to get from a snapshot to the time or revision that is to be restored. All change
  * files in the plan were read and are intact.
@@ -54,7 +48,7 @@ export interface RestorePlan {
   readonly earlierUsers: readonly KeyValue[] | null;
   readonly formatVersion: number;
   /** The change files to replay, in order. Their revisions may overlap. */
-  readonly files: readonly PlannedFile[];
+  readonly files: PlannedFiles;
   /** Warnings about the restore, which are shown to the user. */
   readonly notes: readonly string[];
 }
@@ -71,7 +65,8 @@ export function snapshotsBefore(
     target.kind === "newest" ||
     (target.kind === "time" ? timeMs <= target.timeMs : revision <= target.revision);
   const named = snapshots.filter(isBefore).reverse();
-  const at = target.kind === "time" ? files.findIndex((file) => covers(file, target.timeMs)) : -1;
+  const timeMs = target.kind === "time" ? target.timeMs : Infinity;
+  const at = files.findIndex((file) => covers(file, timeMs));
   if (at < 0) {
     return named;
   }
@@ -80,7 +75,10 @@ export function snapshotsBefore(
   const reachedBy = (file: ChangeFileEntry | undefined): readonly SnapshotEntry[] =>
     named.filter(({ revision }) => revision <= (file?.last ?? Infinity));
   const reached = reachedBy(files[at]);
-  return reached.length > 0 ? reached : reachedBy(files[at + 1]);
+  const isWithinSpan = files
+    .slice(at, at + 1)
+    .some((entry) => entry.span !== undefined && timeMs <= lastFileOf(entry).sinceMs);
+  return reached.length > 0 || isWithinSpan ? reached : reachedBy(files[at + 1]);
 }
 
 interface PlanRequest {
@@ -103,25 +101,27 @@ export async function planRestore(
 ): Promise<RestorePlan> {
   const { history, base, signal, progress } = request;
   const walk = new Walk(request);
-  const afterHoles = filesAfterHoles(history.files, base);
-  const reads = readChangeFiles(folder, walk.entries);
-  for (const entry of walk.entries) {
+  const [first] = walk.entries;
+  const startsAfterHole = first !== undefined && filesAfterHoles(history.files, base).has(first);
+  let before: ChangeFileEntry | null = null;
+  for await (const { entry, read } of readChangeFiles(folder, singleFiles(folder, walk.entries))) {
     signal.throwIfAborted();
     if (!walk.needs(entry)) {
       break;
     }
-    const location = folder.destination.locationOf(`${folder.key}${entry.name}`);
-    if (afterHoles.has(entry)) {
+    const location = folder.destination.locationOf(storedKeyOf(folder, entry));
+    if (
+      before === null ? startsAfterHole : isSequence(history.files) && !continues(entry, before)
+    ) {
       const missing = { last: entry.first - 1, untilMs: entry.sinceMs };
       walk.skip(missing, `the file before ${location} is missing`);
     }
+    before = entry;
     let file: ChangeFile | BackupError;
     try {
-      const read = await reads.next();
-      assert(read.done !== true, "{} was not read", entry.name);
-      file = read.value.file;
+      file = await read;
     } catch (error) {
-      if (!(error instanceof BackupError && error.code === "REFUSED" && walk.hasArrived(entry))) {
+      if (!(hasCode(error, "DENIED", "NO_KEY") && walk.hasArrived(entry))) {
         throw error;
       }
       return walk.finish([
@@ -154,11 +154,11 @@ class Walk {
   readonly #request: PlanRequest;
   readonly #isSequence: boolean;
   /**
-   * The change files that were written before the one that covers the time to be restored. They are
-   * replayed in full whatever their timestamps say, because the archiver's clock may have been
-   * ahead.
+   * True until the change file that covers the time to be restored is reached, if there is one. The
+   * files before it are replayed in full whatever their timestamps say, because the archiver's
+   * clock may have been ahead.
    */
-  readonly #earlier: ReadonlySet<Extent>;
+  #isEarlier: boolean;
   /** The revision to be restored, or Infinity if the restore asks for a point in time. */
   readonly #revision: number;
   /**
@@ -166,7 +166,7 @@ class Walk {
    * newest state.
    */
   readonly #timeMs: number;
-  readonly #files: PlannedFile[] = [];
+  readonly #files: PlannedFiles;
   /**
    * The change files that the restore cannot use, for example because they are damaged, with the
    * reasons. That need not fail the restore, since the files of another archiver may have the same
@@ -210,14 +210,17 @@ class Walk {
     this.#timeMs = target.kind === "time" ? target.timeMs : Infinity;
     this.entries = filesAfter(history.files, base);
     this.#isSequence = isSequence(history.files);
-    const covering = this.entries.findIndex((entry) => covers(entry, this.#timeMs));
-    this.#earlier = new Set(this.entries.slice(0, this.#isSequence ? Math.max(0, covering) : 0));
+    this.#isEarlier = this.#isSequence && this.entries.some((one) => covers(one, this.#timeMs));
+    this.#files = new PlannedFiles(this.entries);
     this.#reach = base.revision;
     this.#untilMs = base.timeMs;
     this.#before = { revision: base.revision, timeMs: base.timeMs, users: null };
   }
 
-  needs({ first }: ChangeFileEntry): boolean {
+  /** Moves on to the next change file, and returns false if the restore has no use for it. */
+  needs(entry: ChangeFileEntry): boolean {
+    const { first } = entry;
+    this.#isEarlier &&= !covers(entry, this.#timeMs);
     const isClose = this.#isObserved && this.#timeMs - this.#before.timeMs <= CLOSE_ENOUGH_MS;
     const isPassed = this.#isSequence && this.#after !== null && this.#untilMs >= this.#timeMs;
     if (isClose || isPassed) {
@@ -254,9 +257,9 @@ class Walk {
   }
 
   take(entry: ChangeFileEntry, file: ChangeFile): void {
-    const timeMs = this.#earlier.has(entry) ? Infinity : this.#timeMs;
+    const timeMs = this.#isEarlier ? Infinity : this.#timeMs;
     if (entry.last > this.#reach || (file.history?.leaseReadings.length ?? 0) > 0) {
-      this.#files.push({ ...entry, isAnyTimeRestored: timeMs === Infinity });
+      this.#files.add({ ...entry, isAnyTimeRestored: timeMs === Infinity });
       this.#reach = Math.max(this.#reach, entry.last);
     }
     this.#untilMs = Math.max(this.#untilMs, entry.untilMs);
@@ -301,7 +304,7 @@ class Walk {
 
   finish(moreNotes: readonly string[]): RestorePlan {
     const point = this.#request.target.kind === "time" ? this.#pointAtTime() : this.#pointAt();
-    const files = this.#files.filter(({ first }) => first <= point.revision + 1);
+    const files = this.#files.endingAt(point.revision);
     const loss = this.#isSequence
       ? ", so leases without keys that were granted or ended in its time may be missing or come back"
       : "";

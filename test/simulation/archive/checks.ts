@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { type ArchiveIndex, fileId } from "../../../src/backup/archive/archive-index.ts";
-import { listTimedArchive } from "../../../src/backup/archive/checked-times.ts";
+import { listTimedArchive } from "../../../src/backup/archive/list-archive.ts";
 import { lostFiles } from "../../../src/backup/archive/lost-files.ts";
 import { historiesOf } from "../../../src/backup/archive/histories.ts";
 import type { RestoreTarget } from "../../../src/backup/archive/restore-plan.ts";
@@ -17,15 +17,21 @@ import { stagedDriver } from "../../support/staged-driver.ts";
 import { ALL, type KvDriver, show } from "../../support/kv-driver.ts";
 import type { ModelCluster } from "./model-cluster.ts";
 import { MapDestination } from "./world.ts";
-import { FOLDER, LATENCY_MAX_MS, type World } from "./writer.ts";
+import { FOLDER, LATENCY_MAX_MS, LONG_FOLDER, type World } from "./writer.ts";
 
 /** What a restore to a time may lack, unless it says so. */
 const EARLY_MAX_MS = 3000;
 /** Between the state of a snapshot or a mark, and the time that it gets. */
 const NAMED_LATER_MAX_MS = 1000 + LATENCY_MAX_MS;
 
+/** Returns the index with single files, and checks that an index with spans says the same. */
 export async function indexIn(bucket: Map<string, Buffer>): Promise<ArchiveIndex> {
-  return await listTimedArchive({ destination: new MapDestination(bucket), key: FOLDER });
+  const destination = new MapDestination(new Map(bucket));
+  const index = await listTimedArchive({ destination, key: FOLDER, shortFilesMax: Infinity });
+  const folded = await listTimedArchive({ destination, ...LONG_FOLDER });
+  expect(timelineOf(historiesOf(folded))).toEqual(timelineOf(historiesOf(index)));
+  expect(lostFiles(folded)).toEqual(lostFiles(index));
+  return index;
 }
 
 export async function timelineIn(bucket: Map<string, Buffer>): Promise<Timeline> {
@@ -51,7 +57,7 @@ export async function restoreAndCompare(
   const notes: string[] = [];
   const { signal } = new AbortController();
   const request = { target, timeline, signal, note: notes.push.bind(notes) };
-  const folder = { destination: new MapDestination(bucket), key: FOLDER };
+  const folder = { destination: new MapDestination(bucket), ...LONG_FOLDER };
   const state = await openArchivedState(folder, request).catch((error: unknown) => {
     if (error instanceof BackupError || error instanceof ConfigurationError) {
       return error;

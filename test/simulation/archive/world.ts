@@ -1,5 +1,10 @@
-import type { BackupDestination } from "../../../src/backup/backup-destination.ts";
-import { joinPieces } from "../../../src/backup/backup-destination.ts";
+import {
+  type BackupDestination,
+  joinPieces,
+  keysIn,
+  type ListedObject,
+  type ListingOptions,
+} from "../../../src/backup/backup-destination.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
 
 /** Runs one request to a destination, and may delay it, fail it, or lose its answer. */
@@ -57,23 +62,25 @@ export class MapDestination implements BackupDestination {
       throw new BackupError("MISSING", `no object ${key}`);
     }
     if (this.encrypts && (STORED.get(bytes)?.key ?? this.#access.key) !== this.#access.key) {
-      throw new BackupError("REFUSED", `${key} is encrypted to another key`);
+      throw new BackupError("NO_KEY", `${key} is encrypted to another key`);
     }
     yield bytes;
   }
 
-  async list(folder: string): Promise<readonly string[]> {
-    return await this.#carry(() =>
-      [...this.objects.keys()].filter((key) => key.startsWith(folder)).sort(),
-    );
+  list(folder: string): Promise<readonly string[]> {
+    return keysIn(this, folder);
   }
 
-  async storedTimes(): Promise<ReadonlyMap<string, number>> {
-    return new Map(
-      [...this.objects].flatMap(([key, bytes]) => {
-        const storedMs = STORED.get(bytes)?.storedMs;
-        return storedMs === undefined ? [] : [[key, storedMs]];
-      }),
+  async *listing(prefix: string, options?: ListingOptions): AsyncIterable<ListedObject> {
+    yield* await this.#carry(() =>
+      [...this.objects]
+        .filter(([key]) => key.startsWith(prefix) && key > (options?.after ?? ""))
+        .sort(([one], [other]) => (one < other ? -1 : 1))
+        .map(([key, bytes]) => ({
+          key,
+          storedMs: STORED.get(bytes)?.storedMs ?? null,
+          isCold: false,
+        })),
     );
   }
 

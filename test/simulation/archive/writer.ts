@@ -1,5 +1,5 @@
 import { clusterOfSnapshot } from "../../../src/backup/adapters/snapshot-cluster.ts";
-import { listArchive } from "../../../src/backup/archive/archive-index.ts";
+import { listArchive } from "../../../src/backup/archive/list-archive.ts";
 import { type ArchiveEvent, Archiver } from "../../../src/backup/archive/archiver.ts";
 import {
   type ChangeSource,
@@ -19,6 +19,8 @@ import type { ModelCluster } from "./model-cluster.ts";
 import { type Carrier, MapDestination } from "./world.ts";
 
 export const FOLDER = "default/demo/c1/";
+/** Makes even a small archive count as long, so that it has spans and is listed in parts. */
+export const LONG_FOLDER = { key: FOLDER, shortFilesMax: 3 };
 /** Of a request, and again of its answer. */
 export const LATENCY_MAX_MS = 40;
 
@@ -102,7 +104,7 @@ export class Writer {
       { ...settings, writer: `w${random.below(1e9)}`, fileBytes: 300 },
       {
         source: this.#source(destination),
-        folder: { destination, key: FOLDER },
+        folder: { destination, ...LONG_FOLDER },
         buffer: await FileBuffer.open(disk, settings.bufferBytes),
         clock: {
           now: () => time.now() + this.aheadMs,

@@ -19,7 +19,7 @@ class ConflictingBucket extends MapDestination {
 
 class WriteOnlyBucket extends ConflictingBucket {
   override read(): never {
-    throw new BackupError("REFUSED", "there is no key to decrypt it");
+    throw new BackupError("NO_KEY", "there is no key to decrypt it");
   }
 }
 

@@ -8,7 +8,7 @@ import { encodeChangeFile } from "../../../src/backup/archive/change-file.ts";
 import { historiesFor } from "../../../src/backup/archive/choose-history.ts";
 import { historiesOf, type History } from "../../../src/backup/archive/histories.ts";
 import { OpenFile } from "../../../src/backup/archive/open-file.ts";
-import { outdatedNames } from "../../../src/backup/archive/outdated.ts";
+import { outdatedFiles } from "../../../src/backup/archive/outdated.ts";
 import {
   planRestore,
   type RestoreTarget,
@@ -48,7 +48,7 @@ class Archive extends MapDestination {
 
   override read(key: string): AsyncGenerator<Uint8Array, void, void> {
     if (this.locked.has(key)) {
-      throw new BackupError("REFUSED", `${key} is encrypted`);
+      throw new BackupError("NO_KEY", `${key} is encrypted`);
     }
     return super.read(key);
   }
@@ -208,7 +208,7 @@ describe("the users of a restore", () => {
     const archive = begun();
     archive.file([-60, 10, "bob"]);
 
-    expect(outdatedNames(archiveIndexOf([...archive.objects.keys()]), msOf(5))).toEqual([]);
+    expect(outdatedFiles(archiveIndexOf([...archive.objects.keys()]), msOf(5)).files).toEqual([]);
   });
 });
 
@@ -279,8 +279,8 @@ describe("a file whose encryption key is missing", () => {
     });
     expect(await archive.plan(atRevision(11))).toEqual({ revision: 11, user: "ann", notes: [] });
     expect(await archive.plan(atTime(3))).toEqual({ revision: 12, user: "ann", notes: [] });
-    await expect(archive.plan(atRevision(13))).rejects.toMatchObject({ code: "REFUSED" });
-    await expect(archive.plan(atTime(3.5))).rejects.toMatchObject({ code: "REFUSED" });
+    await expect(archive.plan(atRevision(13))).rejects.toMatchObject({ code: "NO_KEY" });
+    await expect(archive.plan(atTime(3.5))).rejects.toMatchObject({ code: "NO_KEY" });
   });
 
   it("is not needed before the snapshot", async () => {
@@ -296,6 +296,6 @@ describe("a file whose encryption key is missing", () => {
     const archive = begun();
     archive.locked.add(archive.file([3, 10, "bob"]).name);
 
-    await expect(archive.plan(NEWEST)).rejects.toMatchObject({ code: "REFUSED" });
+    await expect(archive.plan(NEWEST)).rejects.toMatchObject({ code: "NO_KEY" });
   });
 });

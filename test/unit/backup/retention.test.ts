@@ -1,10 +1,12 @@
 import { utimes } from "node:fs/promises";
-import { describe, expect, it } from "vitest";
-import { onePiece } from "../../../src/backup/backup-destination.ts";
-import { BackupError } from "../../../src/backup/backup-error.ts";
+import { describe, expect, it, vi } from "vitest";
+import { keysIn, onePiece } from "../../../src/backup/backup-destination.ts";
+import { BackupError, type BackupErrorCode } from "../../../src/backup/backup-error.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
 import { pruneFolder, snapshotName } from "../../../src/backup/retention.ts";
 import { baseMarkerName } from "../../../src/backup/snapshot-names.ts";
+import { inKeptFolder } from "../../../src/utils/kept-backups.ts";
+import { MapDestination } from "../../simulation/archive/world.ts";
 import { createTestFolder } from "../../support/test-folder.ts";
 
 const DAY_MS = 86_400_000;
@@ -92,24 +94,66 @@ describe("pruneFolder", () => {
     });
   });
 
-  it("ends at a snapshot that cannot be deleted, and says why", async () => {
-    const destination = await folderOf([4, 3, 2, 1, 0]);
-    const key = `a/${snapshotName(NOW_MS, 100)}`;
-    const locked = {
-      list: (folder: string) => destination.list(folder),
-      delete: (old: string) =>
-        old.includes("Z-97.")
-          ? Promise.reject(new BackupError("REFUSED", "it is protected"))
-          : destination.delete(old),
-    };
+  describe("with snapshots that cannot be deleted", () => {
+    const keyAt = (days: number): string => `a/${snapshotName(NOW_MS - days * DAY_MS, 100 - days)}`;
+    const request = { key: keyAt(0), keep: 1, keepDays: 99, nowMs: NOW_MS };
 
-    const pruned = await pruneFolder(locked, { key, keep: 1, keepDays: 99, nowMs: NOW_MS });
+    /** Returns a folder of snapshots with hashes, and a view in which some deletions fail. */
+    async function failing(code: BackupErrorCode, isFailing: (key: string) => boolean) {
+      const destination = await folderOf([4, 3, 2, 1, 0]);
+      for (const days of [4, 3, 2, 1, 0]) {
+        await destination.write(`${keyAt(days)}.hash`, onePiece(Buffer.of()));
+      }
+      const view = {
+        listing: destination.listing.bind(destination),
+        delete: (key: string) =>
+          isFailing(key) ? Promise.reject(new BackupError(code, "no")) : destination.delete(key),
+      };
+      return { destination, view };
+    }
 
-    expect(pruned).toEqual({
-      oldest: expect.stringContaining("Z-97.") as string,
-      refusal: "it is protected",
+    it("keeps one under a hold with its hash, and goes on", async () => {
+      const { destination, view } = await failing("DENIED", (key) => key === keyAt(3));
+
+      expect(await pruneFolder(view, request)).toEqual({ oldest: keyAt(3), refusal: "no" });
+      expect(await agesIn(destination)).toEqual([3, 3, 0, 0, 99]);
     });
-    expect(await agesIn(destination)).toEqual([3, 2, 1, 0, 99]);
+
+    it("stops at an outage, and deletes the hash that it has left the next time", async () => {
+      const { destination, view } = await failing("UNAVAILABLE", (key) => key.endsWith(".hash"));
+
+      expect(await pruneFolder(view, request)).toEqual({ oldest: keyAt(3), refusal: "no" });
+      expect(await agesIn(destination)).toEqual([4, 3, 3, 2, 2, 1, 1, 0, 0, 99]);
+      await pruneFolder(destination, request);
+      expect(await agesIn(destination)).toEqual([0, 0, 99]);
+    });
+
+    it("leaves the hash of a kept snapshot that is being released", async () => {
+      const destination = await folderOf([0]);
+      for (const key of [`${keyAt(4)}.hash`, inKeptFolder(keyAt(4))]) {
+        await destination.write(key, onePiece(Buffer.of()));
+      }
+
+      await pruneFolder(destination, request);
+
+      expect(await keysIn(destination, keyAt(4))).toEqual([`${keyAt(4)}.hash`]);
+    });
+
+    it("gives up after 100 refusals", async () => {
+      const names = Array.from(
+        { length: 150 },
+        (_, at) => `a/${snapshotName(NOW_MS - at * 1000, 1)}`,
+      );
+      const destination = new MapDestination(new Map(names.map((name) => [name, Buffer.of()])));
+      const refuse = vi
+        .spyOn(destination, "delete")
+        .mockRejectedValue(new BackupError("DENIED", "no"));
+
+      const { refusal } = await pruneFolder(destination, { ...request, key: names[0]! });
+
+      expect(refusal).toContain("100 deletions failed");
+      expect(refuse).toHaveBeenCalledTimes(100);
+    });
   });
 
   it.each([

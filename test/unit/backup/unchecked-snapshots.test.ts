@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { writeChecked } from "../../../src/backup/adapters/snapshot-object.ts";
 import { archiveIndexOf } from "../../../src/backup/archive/archive-index.ts";
-import { outdatedNames } from "../../../src/backup/archive/outdated.ts";
+import { outdatedFiles } from "../../../src/backup/archive/outdated.ts";
 import { onePiece } from "../../../src/backup/backup-destination.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
@@ -36,9 +36,10 @@ it("lets an archive delete a snapshot only for the sake of a newer one that was 
   );
   const outdatedWith = (hashed: readonly string[]): readonly string[] => {
     const names = [first, second, third, ...hashed.map((name) => `${name}.hash`)];
-    return outdatedNames(archiveIndexOf(names.sort()), Date.UTC(2026, 1, 1));
+    const { snapshots } = outdatedFiles(archiveIndexOf(names), Date.UTC(2026, 1, 1));
+    return snapshots.map(({ name }) => name);
   };
 
   expect(outdatedWith([first])).toEqual([]);
-  expect(outdatedWith([first, third])).toEqual([`${first}.hash`, first, second]);
+  expect(outdatedWith([first, third])).toEqual([first, second]);
 });

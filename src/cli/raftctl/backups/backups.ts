@@ -1,6 +1,4 @@
 import { existsSync } from "node:fs";
-import { archiveIndexOf } from "../../../backup/archive/archive-index.ts";
-import { withCheckedTimes } from "../../../backup/archive/checked-times.ts";
 import { historiesOf } from "../../../backup/archive/histories.ts";
 import {
   type PeriodText,
@@ -8,7 +6,6 @@ import {
   type TimelineText,
   timelineText,
 } from "../../../backup/archive/timeline.ts";
-import { KEPT_FOLDER } from "../../../utils/kept-backups.ts";
 import { machineText } from "../../../model/saved-machine.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { newestFirst, withoutRemovedArchive } from "../snapshot/archived-state.ts";
@@ -63,7 +60,7 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
   try {
     const listing = await listFolder(folder);
     ({ unreadable } = listing);
-    const index = await withCheckedTimes(folder, archiveIndexOf(listing.readable));
+    const { index } = listing;
     const all = historiesOf(index);
     // `withoutRemovedArchive` drops change files whose predecessors were deleted. Skip it if some
     // files are only unreadable for now (in cold storage, or compressed in an unsupported format),
@@ -73,9 +70,7 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
       await warnOfLosses(folder, index, note);
     }
     timeline = timelineText(timelineOf(listed));
-    kept = listing.readable
-      .filter((name) => name.startsWith(KEPT_FOLDER) && name.endsWith(".snapshot"))
-      .map((name) => folder.destination.locationOf(`${folder.key}${name}`));
+    kept = listing.kept.map((name) => folder.destination.locationOf(`${folder.key}${name}`));
     const [first] = await newestFirst(folder, listed, { signal, note });
     const own = first === undefined ? [] : timelineText(timelineOf([first])).periods;
     newest = own.at(-1) ?? timeline.periods.at(-1);

@@ -1,5 +1,5 @@
 import type { ArchiveFolder, ArchiveIndex } from "../../../backup/archive/archive-index.ts";
-import { listTimedArchive } from "../../../backup/archive/checked-times.ts";
+import { listTimedArchive } from "../../../backup/archive/list-archive.ts";
 import { historiesOf } from "../../../backup/archive/histories.ts";
 import { type Loss, lostFiles } from "../../../backup/archive/lost-files.ts";
 import {

@@ -1,10 +1,17 @@
 import { type SnapshotObject, readObject } from "../../../backup/adapters/snapshot-object.ts";
-import { type ArchiveFolder, type SnapshotEntry } from "../../../backup/archive/archive-index.ts";
+import type {
+  ArchiveFolder,
+  ArchiveIndex,
+  SnapshotEntry,
+} from "../../../backup/archive/archive-index.ts";
 import { historiesFor, historiesNamed } from "../../../backup/archive/choose-history.ts";
-import { listTimedArchive } from "../../../backup/archive/checked-times.ts";
+import { withCheckedTimes } from "../../../backup/archive/checked-times.ts";
+import { FolderContents } from "../../../backup/archive/folder-contents.ts";
 import { historiesOf, type History } from "../../../backup/archive/histories.ts";
+import { indexOf } from "../../../backup/archive/list-archive.ts";
 import { plannedLeases } from "../../../backup/archive/planned-leases.ts";
 import { readChangeFiles } from "../../../backup/archive/read-files.ts";
+import { recentIndexes } from "../../../backup/archive/recent-archive.ts";
 import {
   planRestore,
   type RestorePlan,
@@ -13,7 +20,7 @@ import {
   targetText,
 } from "../../../backup/archive/restore-plan.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
-import { BackupError } from "../../../backup/backup-error.ts";
+import { BackupError, hasCode } from "../../../backup/backup-error.ts";
 import { OTHER_CLUSTERS_FOLDER } from "../../../backup/snapshot-names.ts";
 import { ConfigurationError } from "../../../process/process-outcome.ts";
 import { earlierSnapshot } from "../../../snapshot-files/earlier-snapshot.ts";
@@ -70,8 +77,58 @@ export async function openArchivedState(
   folder: ArchiveFolder,
   request: ArchivedStateRequest,
 ): Promise<ArchivedState> {
+  const contents = await FolderContents.of(folder);
+  // The names of timelines depend on all files.
+  const parts = request.timeline === undefined ? recentIndexes(contents, request.target) : [];
+  for await (const part of parts) {
+    const state = await openWithoutDoubt(folder, part, request);
+    if (state !== null) {
+      return state;
+    }
+  }
+  const index = withCheckedTimes(await indexOf(contents), Date.now());
+  return await openIndexedState(folder, index, request);
+}
+
+/**
+ * Opens a state from a part of an archive. Returns null, without having told the user anything, if
+ * the rest of the archive might give a better result.
+ */
+async function openWithoutDoubt(
+  folder: ArchiveFolder,
+  part: ArchiveIndex,
+  request: ArchivedStateRequest,
+): Promise<ArchivedState | null> {
+  const [notes, doubts]: [string[], string[]] = [[], []];
+  let tell = (sentence: string): void => void notes.push(sentence);
+  try {
+    const state = await openIndexedState(folder, part, {
+      ...request,
+      note: (sentence) => tell(sentence),
+      doubt: (sentence) => doubts.push(sentence),
+    });
+    if (doubts.length > 0) {
+      return null;
+    }
+    // More notes may follow while the changes are replayed.
+    tell = request.note;
+    notes.forEach((sentence) => tell(sentence));
+    return state;
+  } catch (error) {
+    if (isUnusable(error)) {
+      return null;
+    }
+    throw error;
+  }
+}
+
+/** Like `openArchivedState`, for a folder that is already listed. */
+export async function openIndexedState(
+  folder: ArchiveFolder,
+  index: ArchiveIndex,
+  request: ArchivedStateRequest,
+): Promise<ArchivedState> {
   const { target, timeline, note } = request;
-  const index = await listTimedArchive(folder);
   if (index.snapshots.length === 0) {
     throw new BackupError("MISSING", await whyNoSnapshot(folder));
   }
@@ -210,7 +267,7 @@ async function passesThrough(
         : (await openHistory(folder, history, { target, signal, note: () => undefined })).snapshot;
     return await haveSameKeys(earlier, await readObject(objectOf(single), signal));
   } catch (error) {
-    if (!isUnusable(error) && !(error instanceof BackupError && error.code === "REFUSED")) {
+    if (!isUnusable(error) && !hasCode(error, "DENIED", "NO_KEY")) {
       throw error;
     }
     reportDoubt(
@@ -246,10 +303,7 @@ async function openFirst(
 }
 
 function isUnusable(error: unknown): error is Error {
-  return (
-    error instanceof ConfigurationError ||
-    (error instanceof BackupError && (error.code === "DAMAGED" || error.code === "MISSING"))
-  );
+  return error instanceof ConfigurationError || hasCode(error, "DAMAGED", "MISSING");
 }
 
 /**
@@ -332,8 +386,9 @@ async function* plannedGroups(
   { plan, base }: { readonly plan: RestorePlan; readonly base: SnapshotEntry },
   { signal, progress }: ArchivedStateRequest,
 ): AsyncGenerator<ChangeGroup, void, void> {
-  for await (const { entry, file } of readChangeFiles(folder, plan.files)) {
+  for await (const { entry, read } of readChangeFiles(folder, plan.files.in(folder))) {
     signal.throwIfAborted();
+    const file = await read;
     if (file instanceof BackupError) {
       throw file;
     }

@@ -1,7 +1,8 @@
 /** What the commands for backups need only for a custom state machine. */
 import { resolve } from "node:path";
 import { headerOfSnapshot } from "../../../backup/adapters/snapshot-cluster.ts";
-import { type ArchiveFolder, listArchive } from "../../../backup/archive/archive-index.ts";
+import { type ArchiveFolder, indexBeside } from "../../../backup/archive/archive-index.ts";
+import { FolderContents } from "../../../backup/archive/folder-contents.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
 import { machineText, type SavedMachine } from "../../../model/saved-machine.ts";
 import type { SnapshotContent, SnapshotFacts } from "../../../snapshot-files/snapshot.ts";
@@ -29,8 +30,8 @@ export function noEarlierState(option: string, machine: SavedMachine): CliError 
  */
 export async function machineOfFolder(folder: ArchiveFolder): Promise<SavedMachine | null> {
   try {
-    const { snapshots, files } = await listArchive(folder);
-    const last = files.length === 0 ? snapshots.at(-1) : undefined;
+    const { others, hasChangeFiles } = await FolderContents.of(folder);
+    const last = hasChangeFiles ? undefined : indexBeside([...others.values()]).snapshots.at(-1);
     const header = last && (await headerOfSnapshot({ ...folder, key: folder.key + last.name }));
     return header?.stateMachine ?? null;
   } catch (error) {

@@ -2,7 +2,7 @@ import { clusterOfSnapshot } from "../../../backup/adapters/snapshot-cluster.ts"
 import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
 import type { History } from "../../../backup/archive/histories.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
-import { BackupError } from "../../../backup/backup-error.ts";
+import { hasCode } from "../../../backup/backup-error.ts";
 import { isAhead, SKEW_MAX_MS, withLikelyTimes } from "../../../backup/wrong-clocks.ts";
 
 export interface OrderNotes {
@@ -60,13 +60,9 @@ async function reordered(
   if (named === undefined || histories.length === 1) {
     return histories;
   }
-  const lastKeys = ({ snapshots, files }: History): readonly string[] =>
-    [...snapshots, ...files.slice(-1)].map(({ name }) => `${folder.key}${name}`);
-  const wanted = new Set(histories.flatMap(lastKeys));
-  const stored = await folder.destination.storedTimes?.(folder.key, (key) => wanted.has(key));
   const timed = histories.map((history) => {
-    const { timeline, snapshots, untilMs, revision } = history;
-    const times = lastKeys(history).map((key) => stored?.get(key) ?? untilMs);
+    const { timeline, snapshots, files, untilMs, revision } = history;
+    const times = [...snapshots, ...files.slice(-1)].map(({ storedMs }) => storedMs ?? untilMs);
     const lastMs = times.reduce((latest, ms) => Math.max(latest, ms), 0);
     return {
       history,
@@ -110,7 +106,7 @@ async function clusterOf(folder: ArchiveFolder, { snapshots }: History): Promise
       ? null
       : await clusterOfSnapshot({ ...folder, key: `${folder.key}${first.name}` });
   } catch (error) {
-    if (error instanceof BackupError && (error.code === "REFUSED" || error.code === "MISSING")) {
+    if (hasCode(error, "DENIED", "NO_KEY", "MISSING")) {
       return null;
     }
     throw error;

@@ -1,4 +1,5 @@
-import { type ArchiveFolder, archiveIndexOf } from "../../../backup/archive/archive-index.ts";
+import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
+import { FolderContents } from "../../../backup/archive/folder-contents.ts";
 import { parseLocation } from "../../../backup/bucket-providers.ts";
 import { exists } from "../../../backup/folder-destination.ts";
 import { parseSnapshotName } from "../../../backup/snapshot-names.ts";
@@ -25,8 +26,9 @@ export async function findSavedFolder(context: CommandContext, path: string): Pr
 /** Explains why a folder has no snapshot, and what to give instead. @throws BackupError */
 export async function whyNoSnapshot({ destination, key }: ArchiveFolder): Promise<string> {
   const location = destination.locationOf(key);
-  const names = (await destination.list(key)).map((listed) => listed.slice(key.length));
-  if (names.length === 0) {
+  const { others, hasChangeFiles } = await FolderContents.of({ destination, key });
+  const names = [...others.keys()].sort();
+  if (names.length === 0 && !hasChangeFiles) {
     if (parseLocation(location) !== null) {
       return `the bucket has no objects under ${location}: check the path`;
     }
@@ -39,7 +41,7 @@ export async function whyNoSnapshot({ destination, key }: ArchiveFolder): Promis
     const example = destination.locationOf(`${key}${deeper.replace(/[^/]*$/, "")}`);
     return `${location} has no snapshot of its own: give the folder of one cluster's backups, such as ${example}`;
   }
-  return archiveIndexOf(names).files.length > 0
+  return hasChangeFiles
     ? `${location} has changes, but no snapshot to which they could be applied`
     : `${location} has no snapshot with a name such as 20260310T030000Z-1200.snapshot: to use a file with another name, give the file instead of its folder`;
 }

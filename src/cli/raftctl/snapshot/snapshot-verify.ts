@@ -1,7 +1,7 @@
 import { tmpdir } from "node:os";
 import { readObject } from "../../../backup/adapters/snapshot-object.ts";
 import { type ArchiveFolder, type SnapshotEntry } from "../../../backup/archive/archive-index.ts";
-import { listTimedArchive } from "../../../backup/archive/checked-times.ts";
+import { listTimedArchive } from "../../../backup/archive/list-archive.ts";
 import { historiesOf, type History, reachesOf } from "../../../backup/archive/histories.ts";
 import type { TimelineText } from "../../../backup/archive/timeline.ts";
 import { readHash } from "../../../backup/snapshot-hash.ts";
@@ -11,8 +11,8 @@ import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import {
   newestFirst,
-  openArchivedState,
   openHistory,
+  openIndexedState,
   withoutRemovedArchive,
 } from "./archived-state.ts";
 import { checkContinuity } from "./archive-continuity.ts";
@@ -113,7 +113,7 @@ async function verify(
     // The folder may have a newer state than the snapshot that was just verified, so also read
     // every file that a restore of the newest state needs. The cluster's hash for that state is
     // unknown, but each file has a digest that is checked.
-    await openArchivedState(folder, { ...request, target: { kind: "newest" } });
+    await openIndexedState(folder, index, { ...request, target: { kind: "newest" } });
   }
   // As a second test, the verified snapshot's state is rebuilt from an earlier snapshot plus the
   // backed-up changes. Choose the timeline (an unbroken chain of such changes) for that, preferably

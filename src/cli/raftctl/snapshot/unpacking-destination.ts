@@ -1,10 +1,15 @@
-import type { BackupDestination } from "../../../backup/backup-destination.ts";
-import { KEPT_FOLDER, withoutKeptFolder } from "../../../utils/kept-backups.ts";
+import { type BackupDestination, keysIn } from "../../../backup/backup-destination.ts";
+import { isKeptPath, KEPT_FOLDER, withoutKeptFolder } from "../../../utils/kept-backups.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
 import { parseLocation } from "../../../backup/bucket-providers.ts";
 import { isEncrypted } from "../../../backup/encryption/age-format.ts";
 import type { BackupEncryption } from "../../../backup/encryption/backup-encryption.ts";
-import { storedNames } from "../../../backup/snapshot-names.ts";
+import {
+  type Listable,
+  type OriginalObject,
+  withOriginalNames,
+} from "../../../backup/original-names.ts";
+import { originalName } from "../../../backup/snapshot-names.ts";
 import { ConfigurationError } from "../../../process/process-outcome.ts";
 import {
   inflated,
@@ -48,10 +53,10 @@ export class UnpackingDestination implements BackupDestination {
   readonly #stored: BackupDestination;
   readonly #options: Options;
   /**
-   * Maps each file name of the last listing to the name under which the file is really stored, such
-   * as `NAME` to `NAME.gz`.
+   * Maps each listed name to the name under which the file is really stored, such as `NAME` to
+   * `NAME.gz`. Change files are too many for that, so they are read by their `storedKey`.
    */
-  #storedKeys: ReadonlyMap<string, string> = new Map();
+  readonly #storedKeys = new Map<string, string>();
 
   constructor(stored: BackupDestination, options: Options) {
     this.#stored = stored;
@@ -62,31 +67,28 @@ export class UnpackingDestination implements BackupDestination {
     return this.#stored.locationOf(this.#storedKey(key));
   }
 
-  async list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]> {
-    const cold = new Set<string>();
-    const noteCold = onCold && ((key: string): void => void cold.add(key));
-    const listed = storedNames(await this.#stored.list(folder, noteCold));
-    const kept = [...listed]
-      .filter(([key]) => key.startsWith(`${folder}${KEPT_FOLDER}`))
-      .map(([key, stored]) => [withoutKeptFolder(key), stored] as const);
-    this.#storedKeys = new Map([...kept, ...listed]);
-    for (const [key, stored] of this.#storedKeys) {
-      if (cold.has(stored)) {
-        onCold?.(key);
-      }
-    }
-    return [...this.#storedKeys.keys()].sort();
+  list(folder: string): Promise<readonly string[]> {
+    return keysIn(this, folder);
   }
 
-  /** Knows only the files of the last listing. */
-  async storedTimes(
-    folder: string,
-    isWanted: (key: string) => boolean,
-  ): Promise<ReadonlyMap<string, number>> {
-    const wanted = [...this.#storedKeys].filter(([key]) => isWanted(key));
-    const keyOf = new Map(wanted.map(([key, stored]) => [stored, key]));
-    const times = await this.#stored.storedTimes?.(folder, (stored) => keyOf.has(stored));
-    return new Map([...(times ?? [])].map(([stored, ms]) => [keyOf.get(stored) ?? stored, ms]));
+  async *listing(
+    ...[prefix, options]: Parameters<Listable["listing"]>
+  ): AsyncGenerator<OriginalObject, void, void> {
+    if (options?.after === undefined) {
+      this.#storedKeys.clear();
+    }
+    for await (const object of withOriginalNames(this.#stored).listing(prefix, options)) {
+      const { key, storedKey = key } = object;
+      if (!key.endsWith(".changes")) {
+        this.#storedKeys.set(key, storedKey);
+      }
+      yield object;
+      const alias = key.startsWith(`${prefix}${KEPT_FOLDER}`) ? withoutKeptFolder(key) : key;
+      if (alias !== key && isKeptPath(this.#storedKeys.get(alias) ?? key)) {
+        this.#storedKeys.set(alias, storedKey);
+        yield { ...object, key: alias, storedKey };
+      }
+    }
   }
 
   /** False if the file's name says that it is compressed in a format that we do not read. */
@@ -109,7 +111,8 @@ export class UnpackingDestination implements BackupDestination {
   }
 
   #addedSuffixes(key: string): string {
-    return withoutKeptFolder(this.#storedKey(key)).slice(withoutKeptFolder(key).length);
+    const stored = this.#storedKey(key);
+    return stored.slice(originalName(stored).length);
   }
 
   #storedKey(key: string): string {

@@ -1,5 +1,10 @@
-import { archiveIndexOf, begunMs } from "../../../backup/archive/archive-index.ts";
+import { type ArchiveIndex, parseChangeFile } from "../../../backup/archive/archive-index.ts";
+import { withCheckedTimes } from "../../../backup/archive/checked-times.ts";
+import { FolderContents, type ListedFile } from "../../../backup/archive/folder-contents.ts";
+import { indexOf } from "../../../backup/archive/list-archive.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
+import { parseSnapshotName } from "../../../backup/snapshot-names.ts";
+import { KEPT_FOLDER } from "../../../utils/kept-backups.ts";
 import type { SavedFolder } from "./saved-folder.ts";
 
 /**
@@ -15,42 +20,45 @@ export interface UnreadableFiles {
 }
 
 /**
- * Lists a backup folder, and separates the files that a restore cannot read. The names in
- * `readable` are relative to the folder. @throws BackupError
+ * Lists a backup folder, and leaves the files that a restore cannot read out of its index. `kept`
+ * has the names of the snapshots that are kept forever. @throws BackupError
  */
-export async function listFolder({ destination, key }: SavedFolder): Promise<{
-  readonly readable: readonly string[];
+export async function listFolder(folder: SavedFolder): Promise<{
+  readonly index: ArchiveIndex;
+  readonly kept: readonly string[];
   readonly unreadable: readonly UnreadableFiles[];
 }> {
-  const cold = new Set<string>();
-  const keys = await destination.list(key, (one) => cold.add(one));
-  const names: Record<UnreadableFiles["reason"] | "readable", string[]> = {
-    readable: [],
-    storageClass: [],
-    compression: [],
-  };
-  for (const one of keys) {
-    const problem = cold.has(one)
-      ? "storageClass"
-      : destination.canUnpack(one)
-        ? null
-        : "compression";
+  const whyNotRead = ({ isCold, storedName }: ListedFile): UnreadableFiles["reason"] | null =>
+    isCold ? "storageClass" : folder.destination.canUnpack(storedName) ? null : "compression";
+  const none = { count: 0, fromMs: Infinity, untilMs: -Infinity };
+  const found = { storageClass: { ...none }, compression: { ...none } };
+  const includes = (file: ListedFile): boolean => {
+    const reason = whyNotRead(file);
     // Only snapshots and files of backed-up changes must be readable. For the folder's other files,
     // such as marker files, a restore needs only the names.
-    const isRead = /\.(?:snapshot|changes)$/.test(one);
-    names[problem !== null && isRead ? problem : "readable"].push(one.slice(key.length));
-  }
-  const unreadable = (["storageClass", "compression"] as const).flatMap((reason) => {
-    const { snapshots, files } = archiveIndexOf(names[reason]);
-    const times = [...snapshots.map(begunMs), ...files.map(({ untilMs }) => untilMs)];
-    const [fromMs] = times.sort((a, b) => a - b);
-    if (fromMs === undefined) {
-      return [];
+    const timeMs =
+      reason && (parseSnapshotName(file.name)?.timeMs ?? parseChangeFile(file)?.untilMs);
+    if (reason === null || typeof timeMs !== "number") {
+      return true;
     }
-    const until = timeText(times.at(-1) ?? fromMs);
-    return [{ reason, count: times.length, from: timeText(fromMs), until }];
+    const { count, fromMs, untilMs } = found[reason];
+    found[reason] = {
+      count: count + 1,
+      fromMs: Math.min(fromMs, timeMs),
+      untilMs: Math.max(untilMs, timeMs),
+    };
+    return false;
+  };
+  const contents = await FolderContents.of(folder, { wantsCold: true });
+  const index = withCheckedTimes(await indexOf(contents, { includes }), Date.now());
+  const kept = [...contents.others.values()]
+    .filter((file) => file.name.startsWith(KEPT_FOLDER) && file.name.endsWith(".snapshot"))
+    .flatMap((file) => (whyNotRead(file) === null ? file.name : []));
+  const unreadable = (["storageClass", "compression"] as const).flatMap((reason) => {
+    const { count, fromMs, untilMs } = found[reason];
+    return count === 0 ? [] : [{ reason, count, from: timeText(fromMs), until: timeText(untilMs) }];
   });
-  return { readable: names.readable, unreadable };
+  return { index, kept, unreadable };
 }
 
 export function unreadableText({ reason, count, from, until }: UnreadableFiles): string {

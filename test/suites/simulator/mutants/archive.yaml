@@ -88,7 +88,7 @@ mutants:
   - name: name-alone-ages
     group: archive
     rule: "a snapshot is old only if the destination's clock agrees"
-    source: "outdatedNames"
+    source: "outdatedFiles"
     killedBy: integration
     suites: [test/simulation/archive/clocks.test.ts]
     edits:
@@ -106,9 +106,9 @@ mutants:
     edits:
       - file: src/backup/archive/checked-times.ts
         before: |-
-          return withoutWrongTimes(timed, now());
+          return { ...index, snapshots: snapshots.map(correct), files: likely };
         after: |-
-          return timed;
+          return index;
   - name: late-snapshot-is-a-base
     group: archive
     rule: "a restore by time never starts from a later state"

@@ -112,10 +112,13 @@ export class Backups {
     return { exitCode: EXIT_CODE.ok, message: JSON.stringify({ ...result, oldestKept }) };
   }
 
-  get #destination(): Pick<BackupDestination, "list" | "delete"> {
+  get #destination(): Pick<BackupDestination, "listing" | "delete"> {
+    const saved = this.#saved;
     return {
-      list: (folder) =>
-        Promise.resolve([...this.#saved].filter((key) => key.startsWith(folder)).sort()),
+      async *listing(prefix) {
+        const keys = [...saved].filter((key) => key.startsWith(prefix)).sort();
+        yield* keys.map((key) => ({ key, storedMs: null, isCold: false }));
+      },
       delete: (key) => {
         this.#saved.delete(key);
         return Promise.resolve();

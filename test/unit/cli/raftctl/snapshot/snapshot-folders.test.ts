@@ -70,10 +70,9 @@ it("fits a termination message, and never leaves out the highest revision", asyn
 
 it("does not take a folder for the newest because a clock was ahead", async () => {
   const destination = new FolderDestination("");
-  destination.scan = (_folder, visit: (key: string, storedMs: number) => void) => {
-    visit(`ahead/${snapshotName(900 * DAY_MS, 5)}`, DAY_MS);
-    visit(`right/${snapshotName(2 * DAY_MS, 9)}`, 2 * DAY_MS);
-    return Promise.resolve();
+  destination.listing = async function* () {
+    yield { key: `ahead/${snapshotName(900 * DAY_MS, 5)}`, storedMs: DAY_MS, isCold: false };
+    yield { key: `right/${snapshotName(2 * DAY_MS, 9)}`, storedMs: 2 * DAY_MS, isCold: false };
   };
 
   expect(await listClusterFolders({ destination, key: "" })).toMatchObject([
