@@ -61,7 +61,6 @@ export async function checkedForWriting(
     write: (name, pieces) => destination.write(name, pieces),
     read: (name) => destination.read(name),
     delete: (name) => destination.delete(name),
-    list: (folder) => destination.list(folder),
     async *listing(prefix, options) {
       await check();
       yield* destination.listing(prefix, options);

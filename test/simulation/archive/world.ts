@@ -1,7 +1,6 @@
 import {
   type BackupDestination,
   joinPieces,
-  keysIn,
   type ListedObject,
   type ListingOptions,
 } from "../../../src/backup/backup-destination.ts";
@@ -65,10 +64,6 @@ export class MapDestination implements BackupDestination {
       throw new BackupError("NO_KEY", `${key} is encrypted to another key`);
     }
     yield bytes;
-  }
-
-  list(folder: string): Promise<readonly string[]> {
-    return keysIn(this, folder);
   }
 
   async *listing(prefix: string, options?: ListingOptions): AsyncIterable<ListedObject> {

@@ -37,7 +37,7 @@ async function setStored(destination: FolderDestination, key: string, days: numb
 }
 
 async function agesIn(destination: FolderDestination): Promise<readonly number[]> {
-  const found = (await destination.list("a/")).map((key) => /Z-(\d+)/.exec(key)?.[1]);
+  const found = (await keysIn(destination, "a/")).map((key) => /Z-(\d+)/.exec(key)?.[1]);
   return found.flatMap((revision) => (revision === undefined ? [] : [100 - Number(revision)]));
 }
 
@@ -56,7 +56,7 @@ describe("pruneFolder", () => {
 
     expect(await agesIn(destination)).toEqual([...left, 99]);
     expect(oldest).toContain(`Z-${100 - (left[0] ?? 0)}.snapshot`);
-    expect(await destination.list("a/")).toContain("a/mine.snapshot");
+    expect(await keysIn(destination, "a/")).toContain("a/mine.snapshot");
   });
 
   describe("with snapshots that have no hash, so that they may be unchecked", () => {
@@ -177,7 +177,7 @@ describe("pruneFolder", () => {
       oldest: `a/${nameAt(10)}`,
       refusal: expect.stringContaining("3 snapshots belong to an archive") as string,
     });
-    const left = await destination.list("a/");
+    const left = await keysIn(destination, "a/");
     expect(left.filter((key) => key.startsWith("a/2"))).toEqual(
       [10, 4, 2, 0].map((days) => `a/${nameAt(days)}`),
     );
@@ -199,7 +199,7 @@ describe("pruneFolder", () => {
       }
     }
     await pruneFolder(destination, { key: keys[0]!, keep, keepDays: 99, nowMs: NOW_MS });
-    return (await destination.list("b/")).map((key) => key.replace(/.*Z-|\.snapshot/g, ""));
+    return (await keysIn(destination, "b/")).map((key) => key.replace(/.*Z-|\.snapshot/g, ""));
   }
 
   it("never deletes the new one, though the clock was set back", async () => {
@@ -289,7 +289,7 @@ describe("pruneFolder with wrong clocks", () => {
       nowMs,
       onDeleted: (old, why) => deleted.push(`${old.replace(/.*Z-|\.snapshot/g, "")}: ${why}`),
     });
-    const left = await destination.list("b/");
+    const left = await keysIn(destination, "b/");
     expect([left.length, left[0]]).toEqual([snapshots.length - deleted.length, oldest]);
     return { deleted, refusal };
   }

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { writeChecked } from "../../../src/backup/adapters/snapshot-object.ts";
 import { archiveIndexOf } from "../../../src/backup/archive/archive-index.ts";
 import { outdatedFiles } from "../../../src/backup/archive/outdated.ts";
-import { onePiece } from "../../../src/backup/backup-destination.ts";
+import { keysIn, onePiece } from "../../../src/backup/backup-destination.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
 import { snapshotName } from "../../../src/backup/snapshot-names.ts";
@@ -16,7 +16,7 @@ describe("a backup whose check fails", () => {
     ["is deleted if it is no snapshot", new ConfigurationError("why"), "why", []],
     ["is deleted if it is damaged", new BackupError("DAMAGED", "why"), "why", []],
     ["stays if the bucket is away", new BackupError("UNAVAILABLE", "why"), KEPT, ["a.snapshot"]],
-    ["stays if it may not be read", new BackupError("REFUSED", "why"), KEPT, ["a.snapshot"]],
+    ["stays if it may not be read", new BackupError("DENIED", "why"), KEPT, ["a.snapshot"]],
     ["stays after Ctrl-C", new DOMException("why", "AbortError"), "why", ["a.snapshot"]],
   ])("%s", async (_what, error, message, left) => {
     const destination = new FolderDestination(await createTestFolder("unchecked-"));
@@ -26,7 +26,7 @@ describe("a backup whose check fails", () => {
       writeChecked(object, onePiece(Buffer.of(1)), () => Promise.reject(error)),
     ).rejects.toThrow(message);
 
-    expect(await destination.list("")).toEqual(left);
+    expect(await keysIn(destination, "")).toEqual(left);
   });
 });
 

@@ -1,4 +1,4 @@
-import { type BackupDestination, keysIn } from "../../../backup/backup-destination.ts";
+import type { BackupDestination } from "../../../backup/backup-destination.ts";
 import { isKeptPath, KEPT_FOLDER, withoutKeptFolder } from "../../../utils/kept-backups.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
 import { parseLocation } from "../../../backup/bucket-providers.ts";
@@ -65,10 +65,6 @@ export class UnpackingDestination implements BackupDestination {
 
   locationOf(key: string): string {
     return this.#stored.locationOf(this.#storedKey(key));
-  }
-
-  list(folder: string): Promise<readonly string[]> {
-    return keysIn(this, folder);
   }
 
   async *listing(
