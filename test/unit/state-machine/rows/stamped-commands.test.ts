@@ -250,6 +250,16 @@ describe("timers", () => {
     expect(driver.inspection.timers()).toEqual({ pending: 1, failed: 0 });
   });
 
+  it("are found if they are set before another of the same time, which the leader has seen", async () => {
+    const driver = new RowsDriver(rules).at(T0);
+    await driver.apply(set("b", 10));
+    expect(driver.inspection.dueTimers({ nowMs: T0 + 10, limit: 1 })).toHaveLength(1);
+
+    await driver.apply(set("a", 10));
+
+    expect(await driver.fireAt(T0 + 10)).toHaveLength(2);
+  });
+
   it("take effect once, however often and early they are asked for", async () => {
     const driver = new RowsDriver(rules).at(T0);
     const firing = encodeFiring(Buffer.from("a"));
