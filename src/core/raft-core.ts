@@ -337,7 +337,7 @@ export class RaftCore {
     return this.#lightOutput(ready, this.#rawNode.advanceAppend(ready), []);
   }
 
-  /** Returns the unapplied rest of an output's committed entries, which a later output has again. */
+  /** Hands back the unapplied rest of an output's committed entries, for a later output. */
   postponeApply(entries: readonly Entry[]): void {
     this.#rawNode.postponeApply(entries);
   }

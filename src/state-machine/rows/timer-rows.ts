@@ -90,8 +90,8 @@ export function checkTimerName(name: unknown): void {
 /** Finds the timers that are due, and reads nothing while none can be. */
 export class TimerSchedule {
   /**
-   * No row of `timersByTime` has a lower key. Scans begin here, because RocksDB would otherwise step
-   * over all timers that were moved or have fired, again and again.
+   * No row of `timersByTime` has a lower key. Scans begin here, because RocksDB would otherwise
+   * step over all timers that were moved or have fired, again and again.
    */
   #firstKey: Uint8Array = BY_TIME_START;
 

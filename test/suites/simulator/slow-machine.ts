@@ -3,8 +3,8 @@ import type { Life } from "./life.ts";
 import type { Simulation } from "./simulation.ts";
 
 /**
- * Lets simulated time pass in some batches of commands, until the faults end. The real state machine
- * then stops early, and its member postpones the other entries.
+ * Lets simulated time pass in some batches of commands, until the faults end. The real state
+ * machine then stops early, and its member postpones the other entries.
  */
 export function slowDown(
   machine: StateMachine,
