@@ -1,6 +1,6 @@
 import { ContainerSASPermissions } from "@azure/storage-blob";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { joinPieces } from "../../src/backup/backup-destination.ts";
+import { joinPieces, keysIn } from "../../src/backup/backup-destination.ts";
 import { openBucket } from "../../src/backup/bucket-providers.ts";
 import type { BucketDestination } from "../../src/backup/buckets/bucket-destination.ts";
 import { PART_BYTES } from "../../src/backup/buckets/part-size.ts";
@@ -8,6 +8,7 @@ import { failureOf, openAzure, piecesOf } from "../support/azure-destination.ts"
 import { Azurite, hasAzurite } from "../support/azurite.ts";
 import { describeInPrivateSystem } from "../support/private-system.ts";
 import { describeBucket } from "./bucket.ts";
+import { objectsIn } from "../support/listed-objects.ts";
 
 describe.skipIf(!hasAzurite())("with Azurite", () => {
   describeInPrivateSystem("Azure Blob Storage", import.meta.url, () => {
@@ -52,7 +53,7 @@ function describePeculiarities(): void {
       await destination.write(key, piecesOf(key));
       expect(Buffer.from(await joinPieces(destination.read(key))).toString()).toBe(key);
     }
-    expect(await destination.list("odd +%#ä/")).toEqual(keys.toSorted());
+    expect(await keysIn(destination, "odd +%#ä/")).toEqual(keys.toSorted());
   });
 
   it("keeps the blocks of two writers of one key apart", async () => {
@@ -80,7 +81,7 @@ function describePeculiarities(): void {
 
     await destination.delete("snapshots/a");
 
-    expect(await destination.list("snapshots/")).toEqual([]);
+    expect(await keysIn(destination, "snapshots/")).toEqual([]);
   });
 
   it("recognizes the archive tier", async () => {
@@ -88,11 +89,11 @@ function describePeculiarities(): void {
     await destination.write("tiers/hot", piecesOf("a"));
     await destination.write("tiers/old", piecesOf("a"));
     await server.client.getBlobClient("tiers/old").setAccessTier("Archive");
-    const cold: string[] = [];
 
-    await destination.list("tiers/", (key) => cold.push(key));
-
-    expect(cold).toEqual(["tiers/old"]);
+    expect(await objectsIn(destination, "tiers/")).toMatchObject([
+      { key: "tiers/hot", isCold: false },
+      { key: "tiers/old", isCold: true },
+    ]);
     await expect(joinPieces(destination.read("tiers/old"))).rejects.toThrow("rehydrate the blob");
   });
 
@@ -103,7 +104,7 @@ function describePeculiarities(): void {
     for (const operation of [
       () => destination.write("a", piecesOf("a")),
       () => joinPieces(destination.read("a")),
-      () => destination.list(""),
+      () => keysIn(destination, ""),
       () => destination.delete("a"),
     ]) {
       await expect(operation()).rejects.toThrow("container other does not exist");
@@ -123,10 +124,10 @@ function describePeculiarities(): void {
 
     await writer.write("sas/a", piecesOf(Buffer.alloc(PART_BYTES + 1)));
     expect((await failureOf(writer.write("sas/a", piecesOf("a")))).code).toBe("EXISTS");
-    expect(await reader.list("sas/")).toEqual(["sas/a"]);
+    expect(await keysIn(reader, "sas/")).toEqual(["sas/a"]);
     expect((await joinPieces(reader.read("sas/a"))).length).toBe(PART_BYTES + 1);
     await expect(reader.delete("sas/a")).rejects.toThrow("with the permissions rwdl");
     await writer.delete("sas/a");
-    expect(await reader.list("sas/")).toEqual([]);
+    expect(await keysIn(reader, "sas/")).toEqual([]);
   });
 }

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type BackupDestination, joinPieces } from "../../src/backup/backup-destination.ts";
+import { type BackupDestination, joinPieces, keysIn } from "../../src/backup/backup-destination.ts";
 import { MIB } from "../../src/utils/byte-units.ts";
+import { objectsIn } from "../support/listed-objects.ts";
 
 export interface DestinationHarness {
   readonly destination: BackupDestination;
@@ -87,7 +88,7 @@ export function describeDestination(name: string, open: () => Promise<Destinatio
 
       await expect(destination.write("broken/a", pieces(count, reason))).rejects.toBe(reason);
 
-      expect(await destination.list("broken/")).toEqual([]);
+      expect(await keysIn(destination, "broken/")).toEqual([]);
       expect(await harness.unfinished()).toEqual([]);
     });
 
@@ -96,26 +97,27 @@ export function describeDestination(name: string, open: () => Promise<Destinatio
       for (const key of keys) {
         await destination.write(key, await text(key));
       }
-      expect(await destination.list("list/")).toEqual(["list/a/1", "list/b c+ä"]);
+      expect(await keysIn(destination, "list/")).toEqual(["list/a/1", "list/b c+ä"]);
       expect((await read("list/b c+ä")).toString()).toBe("list/b c+ä");
 
       await destination.delete("list/a/1");
       await destination.delete("list/a/1");
-      expect(await destination.list("list/")).toEqual(["list/b c+ä"]);
-      expect(await destination.list("nothing/")).toEqual([]);
+      expect(await keysIn(destination, "list/")).toEqual(["list/b c+ä"]);
+      expect(await keysIn(destination, "nothing/")).toEqual([]);
     });
 
-    it("tells when it has stored the wanted objects", async () => {
+    it("lists in order, with stored times, by the start of a name and from a key on", async () => {
       // Some servers round the time down to a second.
       const beforeMs = Date.now() - 2000;
-      for (const key of ["times/a", "times/b"]) {
-        await destination.write(key, await text(key));
+      for (const name of ["b3", "a1", "b1", "c1", "b2"]) {
+        await destination.write(`times/${name}`, await text(name));
       }
-      const times = await destination.storedTimes?.("times/", (key) => key.endsWith("b"));
 
-      expect([...(times?.keys() ?? [])]).toEqual(["times/b"]);
-      expect(times?.get("times/b")).toBeGreaterThan(beforeMs);
-      expect(times?.get("times/b")).toBeLessThan(Date.now() + 2000);
+      const objects = await objectsIn(destination, "times/b", { after: "times/b1" });
+
+      expect(objects.map(({ key }) => key)).toEqual(["times/b2", "times/b3"]);
+      expect(objects[0]?.storedMs).toBeGreaterThan(beforeMs);
+      expect(objects[0]?.storedMs).toBeLessThan(Date.now() + 2000);
     });
 
     it("names what does not exist", async () => {

@@ -59,6 +59,12 @@ export function trustScriptedServers(): void {
   });
 }
 
+/** Returns a certificate for loopback that `trustScriptedServers` has made trusted. */
+export function scriptedTls(): { readonly cert: Buffer; readonly key: Buffer } {
+  const file = (name: string): Buffer => readFileSync(join(process.env[TLS_FOLDER] ?? "", name));
+  return { cert: file("tls.crt"), key: file("tls.key") };
+}
+
 /** Starts a server that records its requests, and stops when the test has finished. */
 export async function startScripted(
   protocol: "http" | "https",
@@ -75,11 +81,8 @@ export async function startScripted(
     };
     void buffer(incoming).then(respond, () => response.destroy());
   };
-  const file = (name: string): Buffer => readFileSync(join(process.env[TLS_FOLDER] ?? "", name));
   const server =
-    protocol === "http"
-      ? createServer(listener)
-      : createSecureServer({ cert: file("tls.crt"), key: file("tls.key") }, listener);
+    protocol === "http" ? createServer(listener) : createSecureServer(scriptedTls(), listener);
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => {
     server.closeAllConnections();

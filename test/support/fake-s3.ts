@@ -53,6 +53,8 @@ export class FakeS3 implements AsyncDisposable {
   > = new Map();
   /** Refuses a request before anything is done. */
   refuse: (call: S3Call) => S3Refusal | null = () => null;
+  /** Returns a function that responds in place of this server, as a proxy does, or null. */
+  intercept: (call: S3Call) => ((response: ServerResponse) => void) | null = () => null;
   /** Whether the request is carried out, but its answer is lost. */
   loses: (call: S3Call) => boolean = () => false;
   /** After how many bytes the body of a download breaks off, or null to send all of it. */
@@ -103,6 +105,11 @@ export class FakeS3 implements AsyncDisposable {
     const url = new URL(request.url ?? "", this.endpoint);
     const call = { operation: operationOf(request, url), headers: request.headers };
     this.calls.push(call);
+    const respond = this.intercept(call);
+    if (respond !== null) {
+      respond(response);
+      return;
+    }
     const headers = { ...call.headers };
     this.ignored.forEach((name) => delete headers[name]);
     const answer = this.refuse(call) ?? this.#carryOut({ ...call, headers }, url, body);

@@ -64,10 +64,11 @@ async function open({
       throw error;
     });
     const isWebPage = first.version === null && /^text\/html/i.test(download.contentType ?? "");
-    if (found === null || isWebPage || differ(found.bytes, first.size)) {
-      await once(() => Promise.reject(new ProblemError(unreadable)));
+    const size = first.size ?? found?.bytes ?? null;
+    if (size === null || size !== found?.bytes || isWebPage) {
+      await once(rejectResponse);
     }
-    return { download, first: { ...first, size: first.size ?? found?.bytes ?? null } };
+    return { download, first: { ...first, size } };
   } catch (error) {
     download.body.destroy();
     throw error;
@@ -98,6 +99,10 @@ async function* remainder(
     // A stream can only be closed through its iterator once the iteration has begun.
     let piece = await once(next);
     if (version !== first.version || differ(size, first.size)) {
+      // Only another version proves that the object has changed. Otherwise a proxy has answered.
+      if (first.version !== null && (version === null || version === first.version)) {
+        await once(rejectResponse);
+      }
       throw new BackupError("UNAVAILABLE", `${location} was replaced while it was read: try again`);
     }
     if (start > offset) {
@@ -115,6 +120,11 @@ async function* remainder(
   } finally {
     await pieces.return?.();
   }
+}
+
+/** Fails an attempt whose response cannot be believed, so that it is repeated. */
+function rejectResponse(): Promise<never> {
+  return Promise.reject(new ProblemError(unreadable));
 }
 
 function positionOf({ contentRange, contentLength, version }: Download): Position {

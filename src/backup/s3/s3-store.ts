@@ -156,7 +156,11 @@ async function find(
     }
     return response;
   });
-  if (found.ETag === undefined && found.LastModified === undefined && !found.ContentLength) {
+  // A proxy may report success with an empty response or a page of its own.
+  if (
+    found.ETag === undefined &&
+    (!found.ContentLength || found.ContentType?.includes("html") === true)
+  ) {
     throw new ProblemError(unreadable);
   }
   return { bytes: found.ContentLength ?? null, writeId: found.Metadata?.[WRITE_ID] ?? null };

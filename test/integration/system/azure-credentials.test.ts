@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { chmod, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { keysIn } from "../../../src/backup/backup-destination.ts";
 import type {
   BucketDestination,
   BucketOptions,
@@ -74,21 +75,21 @@ function describeSecret(): void {
     const { open, seen, blobs, tokens } = await startScene();
     const folder = await folderWith({ AZURE_STORAGE_KEY: `\uFEFF${ACCOUNT_KEY}\r\n` });
     const destination = await open({ credentialsFolder: folder });
-    await destination.list("");
+    await keysIn(destination, "");
 
     await rm(join(folder, "AZURE_STORAGE_KEY"));
     await writeFile(join(folder, "AZURE_STORAGE_SAS_TOKEN"), "?sp=rl&sig=a+b%3D\n");
-    await destination.list("");
+    await keysIn(destination, "");
 
     await rm(join(folder, "AZURE_STORAGE_SAS_TOKEN"));
     for (const [name, value] of Object.entries(CLIENT_SECRET)) {
       await writeFile(join(folder, name), value);
     }
-    await destination.list("");
-    await destination.list("");
+    await keysIn(destination, "");
+    await keysIn(destination, "");
 
     await writeFile(join(folder, "AZURE_CLIENT_SECRET"), "rotated");
-    await destination.list("");
+    await keysIn(destination, "");
 
     expect(seen()).toEqual([
       expect.stringMatching(/^SharedKey tester:/),
@@ -114,7 +115,7 @@ function describeSecret(): void {
     const { open, seen, tokens } = await startScene();
     const destination = await open({ credentialsFolder: await folderWith(files) });
 
-    const { code, message, dump } = await failureOf(destination.list(""));
+    const { code, message, dump } = await failureOf(keysIn(destination, ""));
 
     expect([code, message]).toEqual(["REFUSED", expect.stringContaining(advice)]);
     expect(dump).not.toContain("hidden");
@@ -126,7 +127,7 @@ function describeSecret(): void {
     const other = await startTokenServer();
     const files = { ...CLIENT_SECRET, AZURE_AUTHORITY_HOST: other.server.url };
 
-    await (await open({ credentialsFolder: await folderWith(files) })).list("");
+    await keysIn(await open({ credentialsFolder: await folderWith(files) }), "");
 
     expect(seen()).toEqual(["Bearer bearer-1"]);
     expect(other.server.requests).toEqual([]);
@@ -141,7 +142,7 @@ function describeSecret(): void {
       });
     const destination = await open({ credentialsFolder: await folderWith(CLIENT_SECRET) });
 
-    const { message, dump } = await failureOf(destination.list(""));
+    const { message, dump } = await failureOf(keysIn(destination, ""));
 
     expect(message).toMatch(/does not accept the credentials.*AADSTS7000215/);
     expect(dump).not.toContain(CLIENT_SECRET.AZURE_CLIENT_SECRET);
@@ -153,13 +154,13 @@ function describeWorkloadIdentity(): void {
   it("keeps a token until it nears its expiry, and then reads the rotated file", async () => {
     const { open, seen, tokens, tokenFile } = await startScene();
     const destination = await open();
-    await Promise.all([destination.list(""), destination.list("")]);
+    await Promise.all([keysIn(destination, ""), keysIn(destination, "")]);
     await writeFile(tokenFile, "assertion-2");
 
     const startMs = Date.now();
     for (const minutes of [30, 59]) {
       vi.setSystemTime(startMs + minutes * 60_000);
-      await destination.list("");
+      await keysIn(destination, "");
     }
 
     expect(seen()).toEqual([1, 1, 1, 2].map((number) => `Bearer bearer-${number}`));
@@ -172,11 +173,11 @@ function describeWorkloadIdentity(): void {
   it("replaces a token after a 401, but gives up if the new one is refused too", async () => {
     const { open, seen, blobs } = await startScene();
     const destination = await open();
-    await destination.list("");
+    await keysIn(destination, "");
     blobs.reply = ({ headers }) =>
       blobError(401, "InvalidAuthenticationInfo", { message: `Got ${headers.authorization}` });
 
-    const { message, dump } = await failureOf(destination.list(""));
+    const { message, dump } = await failureOf(keysIn(destination, ""));
 
     expect(message).toContain("the token is not valid there");
     expect(dump).not.toContain("bearer-");
@@ -191,7 +192,7 @@ function describeWorkloadIdentity(): void {
         error_description: `AADSTS70021: ${form.get("client_assertion")}`,
       });
 
-    const { message, dump } = await failureOf((await open()).list(""));
+    const { message, dump } = await failureOf(keysIn(await open(), ""));
 
     expect(message).toMatch(/there are no credentials .* at https:.*AADSTS70021/);
     expect(dump).not.toContain("assertion-1");
@@ -202,7 +203,7 @@ function describeWorkloadIdentity(): void {
     const { open, tokenFile } = await startScene();
     await rm(tokenFile);
 
-    await expect((await open()).list("")).rejects.toThrow(tokenFile);
+    await expect(keysIn(await open(), "")).rejects.toThrow(tokenFile);
   });
 
   it("goes through the proxy, and contacts only the authority and the account", async () => {
@@ -215,7 +216,7 @@ function describeWorkloadIdentity(): void {
       tokenHosts: ["login.test", "bucket.test"],
     });
 
-    await destination.list("");
+    await keysIn(destination, "");
 
     expect(seen()).toEqual(["Bearer bearer-1"]);
     const targets = new Set(proxy.requests.map(({ target }) => target));
@@ -230,7 +231,7 @@ function describeTokenHosts(): void {
     const [allowed = "", other] = one === "the account" ? urls : urls.toReversed();
     const destination = await open({ tokenHosts: [new URL(allowed).host] });
 
-    await expect(destination.list("")).rejects.toThrow(`no token is sent to ${other},`);
+    await expect(keysIn(destination, "")).rejects.toThrow(`no token is sent to ${other},`);
     expect([...seen(), ...tokens.server.requests]).toEqual([]);
   });
 
@@ -241,9 +242,11 @@ function describeTokenHosts(): void {
     const destination = await open({ tokenHosts });
 
     tokens.grant = () => ({ status: 307, headers: { location: other.server.url } });
-    await expect(destination.list("")).rejects.toThrow("status 307");
+    await expect(keysIn(destination, "")).rejects.toThrow("status 307");
     tokens.tokenOrigin = other.server.url;
-    await expect(destination.list("")).rejects.toThrow(`no token is sent to ${other.server.url},`);
+    await expect(keysIn(destination, "")).rejects.toThrow(
+      `no token is sent to ${other.server.url},`,
+    );
 
     expect(other.server.requests).toEqual([]);
   });
@@ -265,8 +268,8 @@ function describeCli(): void {
     const calls = await installAz(LOGGED_IN);
     const destination = await open({ environment: {} });
 
-    await destination.list("");
-    await destination.list("");
+    await keysIn(destination, "");
+    await keysIn(destination, "");
 
     expect(seen()).toEqual(["Bearer from-az", "Bearer from-az"]);
     expect(await readFile(calls, "utf8")).toMatch(/^account get-access-token .*storage.*\n$/);
@@ -278,8 +281,8 @@ function describeCli(): void {
     const inPod = await open({ environment: { KUBERNETES_SERVICE_HOST: "127.0.0.1" } });
     const elsewhere = await open({ environment: {}, tokenHosts: [] });
 
-    await expect(inPod.list("")).rejects.toThrow(/no credentials.*credentialsSecretName/);
-    await expect(elsewhere.list("")).rejects.toThrow(/no token is sent.*AZURE_STORAGE_KEY/);
+    await expect(keysIn(inPod, "")).rejects.toThrow(/no credentials.*credentialsSecretName/);
+    await expect(keysIn(elsewhere, "")).rejects.toThrow(/no token is sent.*AZURE_STORAGE_KEY/);
     expect(existsSync(calls)).toBe(false);
   });
 
@@ -289,8 +292,8 @@ function describeCli(): void {
     const destination = await open({ environment: {} });
     const advice = "log in with `az login`, or set AZURE_STORAGE_KEY";
 
-    await expect(destination.list("")).rejects.toThrow(advice);
+    await expect(keysIn(destination, "")).rejects.toThrow(advice);
     await rm(calls.replace(/\.calls$/, ""));
-    await expect(destination.list("")).rejects.toThrow(advice);
+    await expect(keysIn(destination, "")).rejects.toThrow(advice);
   });
 }

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { joinPieces } from "../../../src/backup/backup-destination.ts";
+import { joinPieces, keysIn } from "../../../src/backup/backup-destination.ts";
 import { PART_BYTES } from "../../../src/backup/buckets/part-size.ts";
 import { ACCOUNT_KEY, failureOf, openAzure, piecesOf } from "../../support/azure-destination.ts";
 import {
@@ -13,6 +13,7 @@ import {
 } from "../../support/azure-servers.ts";
 import { HttpProxy } from "../../support/http-proxy.ts";
 import { describeInPrivateSystem } from "../../support/private-system.ts";
+import { objectsIn } from "../../support/listed-objects.ts";
 
 const SAS = { AZURE_STORAGE_SAS_TOKEN: "sv=2025-01-05&sp=rwdl&sig=c2VjcmV0%2Bc2ln%3D" };
 
@@ -35,7 +36,7 @@ function describeListings(): void {
       ({ url }) => pages[url.searchParams.get("marker") ?? "first"] ?? blobReply(400),
     );
 
-    expect(await (await openAzure(server.url)).list("f/")).toEqual(["f/a", "f/b"]);
+    expect(await keysIn(await openAzure(server.url), "f/")).toEqual(["f/a", "f/b"]);
   });
 
   it("skips directories, and takes only archived blobs for cold", async () => {
@@ -48,11 +49,11 @@ function describeListings(): void {
         { name: "pending", properties: `<AccessTier>Archive</AccessTier>${pending}` },
       ]),
     );
-    const cold: string[] = [];
 
-    const keys = await (await openAzure(server.url)).list("", (key) => cold.push(key));
-
-    expect({ keys, cold }).toEqual({ keys: ["cold-tier", "pending"], cold: ["pending"] });
+    expect(await objectsIn(await openAzure(server.url), "")).toMatchObject([
+      { key: "cold-tier", isCold: false },
+      { key: "pending", isCold: true },
+    ]);
     expect(server.requests[0]?.url.searchParams.get("include")).toBe("metadata");
   });
 
@@ -66,7 +67,7 @@ function describeListings(): void {
     const replies = [spoil(String(page.body))];
     const server = await startScripted("http", () => replies.shift() ?? page);
 
-    expect(await (await openAzure(server.url)).list("")).toEqual(["a", "b"]);
+    expect(await keysIn(await openAzure(server.url), "")).toEqual(["a", "b"]);
   });
 }
 
@@ -163,7 +164,7 @@ function describeErrors(): void {
   it("leaves the retries of a busy server to the destination", async () => {
     const server = await startScripted("http", () => blobError(503, "ServerBusy"));
 
-    await expect((await openAzure(server.url)).list("")).rejects.toThrow("too many requests");
+    await expect(keysIn(await openAzure(server.url), "")).rejects.toThrow("too many requests");
     expect(server.requests).toHaveLength(3);
   });
 
@@ -195,7 +196,7 @@ function describeErrors(): void {
 
     await expect(destination.write("a", piecesOf("a"))).rejects.toThrow(refusal);
     await expect(joinPieces(destination.read("a"))).rejects.toThrow(refusal);
-    await expect(destination.list("")).rejects.toThrow(refusal);
+    await expect(keysIn(destination, "")).rejects.toThrow(refusal);
   });
 
   it.each([
@@ -216,7 +217,7 @@ function describeErrors(): void {
       });
       const destination = await openAzure(server.url, { environment, tokenHosts: ["127.0.0.1"] });
 
-      const { dump } = await failureOf(destination.list(""));
+      const { dump } = await failureOf(keysIn(destination, ""));
 
       expect(secrets.length).toBeGreaterThanOrEqual(3);
       expect(secrets.filter((secret) => dump.includes(secret))).toEqual([]);
@@ -229,7 +230,7 @@ function describeRoutes(): void {
     const server = await startScripted("http", () => blobReply(307, "", { location: "/moved" }));
     const options = { environment: SAS, tokenHosts: ["127.0.0.1"] };
 
-    await expect((await openAzure(server.url, options)).list("")).rejects.toThrow("status 307");
+    await expect(keysIn(await openAzure(server.url, options), "")).rejects.toThrow("status 307");
     expect(server.requests.map(({ url }) => url.pathname)).not.toContain("/moved");
   });
 
@@ -237,7 +238,7 @@ function describeRoutes(): void {
     const server = await startScripted("http", () => blobPage());
     const destination = await openAzure(server.url, { environment: SAS });
 
-    await expect(destination.list("")).rejects.toThrow(`no token is sent to ${server.url}`);
+    await expect(keysIn(destination, "")).rejects.toThrow(`no token is sent to ${server.url}`);
     expect(server.requests).toEqual([]);
   });
 
@@ -246,7 +247,7 @@ function describeRoutes(): void {
     onTestFinished(() => void vi.unstubAllEnvs());
     const server = await startScripted("http", () => blobPage([{ name: "a" }]));
 
-    expect(await (await openAzure(server.url)).list("")).toEqual(["a"]);
+    expect(await keysIn(await openAzure(server.url), "")).toEqual(["a"]);
   });
 
   it("reports the refusal of a proxy at once", async () => {
@@ -255,7 +256,7 @@ function describeRoutes(): void {
     const environment = { ...proxy.environment, AZURE_STORAGE_KEY: ACCOUNT_KEY };
     const destination = await openAzure("https://bucket.test", { environment });
 
-    await expect(destination.list("")).rejects.toThrow(/status 407.*NO_PROXY/);
+    await expect(keysIn(destination, "")).rejects.toThrow(/status 407.*NO_PROXY/);
     expect(proxy.requests).toHaveLength(1);
   });
 }

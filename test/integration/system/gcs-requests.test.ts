@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { inspect } from "node:util";
 import { gzipSync } from "node:zlib";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { joinPieces } from "../../../src/backup/backup-destination.ts";
+import { joinPieces, keysIn } from "../../../src/backup/backup-destination.ts";
 import type {
   BucketDestination,
   BucketOptions,
@@ -17,6 +17,7 @@ import { GcsStub, googleError, type StubReply, type StubRequest } from "../../su
 import { GcsTokenServer } from "../../support/gcs-token-server.ts";
 import { HttpProxy } from "../../support/http-proxy.ts";
 import { describeInPrivateSystem } from "../../support/private-system.ts";
+import { objectsIn } from "../../support/listed-objects.ts";
 
 const LARGE = randomBytes(17 * MIB);
 const NOT_FOUND = googleError(404, "notFound", "No such object: backups/a");
@@ -68,13 +69,13 @@ function describeCredentials(): void {
   it("uses a rotated key without a restart, also with a BOM and CRLF", async () => {
     const credentialsFolder = await folderWith(tokens.keyFile());
     const bucket = await open({ credentialsFolder });
-    await Promise.all([bucket.list("a/"), bucket.list("b/")]);
-    await bucket.list("c/");
+    await Promise.all([keysIn(bucket, "a/"), keysIn(bucket, "b/")]);
+    await keysIn(bucket, "c/");
 
     tokens.rotate();
     const key = `\uFEFF${tokens.keyFile().replaceAll("\n", "\r\n")}`;
     await writeFile(join(credentialsFolder, "key.json"), key);
-    await bucket.list("d/");
+    await keysIn(bucket, "d/");
 
     expect(tokens.requests.map(({ target }) => target)).toEqual(["/token", "/token"]);
     expect(sentTokens()).toEqual([0, 0, 0, 1].map((at) => tokens.issued[at]));
@@ -88,7 +89,7 @@ function describeCredentials(): void {
     ["is not an RSA key", () => changedKey({ private_key: "hush" })],
     ["no token is sent to http://localhost", () => tokens.keyFile("localhost")],
   ])("refuses a Secret without sending anything: %s", async (words, key) => {
-    const failure = await failureOf((await openWithKey(key())).list(""));
+    const failure = await failureOf(keysIn(await openWithKey(key()), ""));
 
     expect(failure).toMatchObject({ code: "REFUSED", message: expect.stringContaining(words) });
     expect(inspect(failure)).not.toMatch(/hush|PRIVATE KEY/);
@@ -100,7 +101,7 @@ function describeCredentials(): void {
     const environment = { GOOGLE_APPLICATION_CREDENTIALS: join(credentialsFolder, "other.json") };
     const bucket = await open({ credentialsFolder, environment });
 
-    await expect(bucket.list("")).rejects.toThrow("key.json does not exist");
+    await expect(keysIn(bucket, "")).rejects.toThrow("key.json does not exist");
     expect(tokens.requests).toEqual([]);
   });
 
@@ -113,7 +114,7 @@ function describeCredentials(): void {
       { CLOUDSDK_CONFIG: gcloud },
       { HOME: file },
     ]) {
-      await (await open({ environment })).list("");
+      await keysIn(await open({ environment }), "");
     }
 
     const grants = tokens.requests.map(({ body }) => /assertion|refresh/.exec(String(body))?.[0]);
@@ -124,7 +125,7 @@ function describeCredentials(): void {
   it("names the options if there are no credentials", async () => {
     const bucket = await openGcsBucket({ endpoint: stub.url });
 
-    await expect(bucket.list("")).rejects.toThrow(
+    await expect(keysIn(bucket, "")).rejects.toThrow(
       /no credentials.*key\.json.*GOOGLE_APPLICATION_CREDENTIALS.*gcloud.*GCE_METADATA_HOST/,
     );
   });
@@ -138,22 +139,22 @@ function describeTokens(): void {
   it("replaces a token that is about to expire", async () => {
     tokens.lifetimeSeconds = 60;
     const bucket = await open();
-    await bucket.list("");
-    await bucket.list("");
+    await keysIn(bucket, "");
+    await keysIn(bucket, "");
 
     expect(new Set(sentTokens()).size).toBe(2);
   });
 
   it("replaces a token that was revoked, but gives up if a new one is refused", async () => {
     const bucket = await open();
-    await bucket.list("");
+    await keysIn(bucket, "");
     const refusal = ({ headers }: StubRequest): StubReply =>
       googleError(401, "authError", `Invalid: ${headers.authorization}`);
     stub.respond = (request) => (tokens.issued.length === 1 ? refusal(request) : page());
-    await bucket.list("");
+    await keysIn(bucket, "");
     stub.respond = refusal;
 
-    const failure = await failureOf(bucket.list(""));
+    const failure = await failureOf(keysIn(bucket, ""));
 
     expect(failure.message).toMatch(/does not accept the credentials.*Invalid: Bearer \.\.\./);
     expect(sentTokens()).toEqual([0, 0, 1, 1, 2].map((at) => tokens.issued[at]));
@@ -163,7 +164,9 @@ function describeTokens(): void {
     const bucket = await openWithKey();
     tokens.rotate();
 
-    await expect(bucket.list("")).rejects.toThrow(/does not accept the credentials.*invalid_grant/);
+    await expect(keysIn(bucket, "")).rejects.toThrow(
+      /does not accept the credentials.*invalid_grant/,
+    );
     expect(tokens.requests).toHaveLength(1);
   });
 
@@ -178,7 +181,7 @@ function describeTokens(): void {
       body: { error: "busy", error_description: String(body) },
     });
 
-    const failure = await failureOf(bucket.list(""));
+    const failure = await failureOf(keysIn(bucket, ""));
 
     expect(failure.message).toMatch(/no credentials.*status 503.*(assertion|refresh_token)=\.\.\./);
     expect(inspect(failure)).not.toMatch(/eyJ|secret-of-gcloud|PRIVATE KEY/);
@@ -189,7 +192,7 @@ function describeTokens(): void {
     const redirect = { status: 307, headers: { location: stub.url } };
     tokens.intercept = () => (tokens.requests.length === 1 ? redirect : null);
 
-    await (await openWithKey()).list("");
+    await keysIn(await openWithKey(), "");
 
     expect(stub.requests.map(({ method }) => method)).toEqual(["GET"]);
   });
@@ -203,7 +206,7 @@ function describeTokens(): void {
       environment: proxy.environment,
     });
 
-    await bucket.list("");
+    await keysIn(bucket, "");
 
     const hosts = proxy.requests.map(({ target }) => new URL(target).hostname);
     expect(hosts).toEqual(["oauth.test", "oauth.test"]);
@@ -215,14 +218,14 @@ function describeTokens(): void {
     const GCE_METADATA_HOST = tokens.metadataHost.replace("127.0.0.1", "tokens.test");
     const bucket = await open({ environment: { ...proxy.environment, GCE_METADATA_HOST } });
 
-    await expect(bucket.list("")).rejects.toThrow("at the metadata server tokens.test");
+    await expect(keysIn(bucket, "")).rejects.toThrow("at the metadata server tokens.test");
     expect(proxy.requests).toEqual([]);
   });
 
   it("waits for a metadata server that does not know the pod yet", async () => {
     tokens.intercept = () => (tokens.requests.length === 1 ? { status: 404 } : null);
 
-    await (await open()).list("");
+    await keysIn(await open(), "");
 
     expect(tokens.requests).toHaveLength(2);
   });
@@ -247,13 +250,11 @@ function describeResponses(): void {
     };
     stub.respond = ({ query }) => pages[query.get("pageToken") ?? ""] ?? { status: 400 };
     const bucket = await open();
-    const cold: string[] = [];
 
-    expect(await bucket.list("a +/", (key) => cold.push(key))).toEqual(["a +/1", "a +/2"]);
-    expect(cold).toEqual([]);
-    expect(await bucket.storedTimes("a +/", () => true)).toEqual(
-      new Map([["a +/1", Date.parse(timeCreated)]]),
-    );
+    expect(await objectsIn(bucket, "a +/")).toEqual([
+      { key: "a +/1", storedMs: Date.parse(timeCreated), isCold: false },
+      { key: "a +/2", storedMs: null, isCold: false },
+    ]);
     expect(stub.requests[0]?.target).toContain("prefix=a%20%2B%2F&");
   });
 
@@ -266,7 +267,7 @@ function describeResponses(): void {
   ])("does not take a wrong response for an empty listing: %s", async (words, reply) => {
     stub.respond = () => reply;
 
-    const failure = await failureOf((await open()).list(""));
+    const failure = await failureOf(keysIn(await open(), ""));
 
     expect(failure).toMatchObject({ code: "UNAVAILABLE", message: expect.stringContaining(words) });
     expect(stub.requests.map(({ target }) => target.startsWith("/storage/"))).toEqual([
@@ -283,7 +284,7 @@ function describeResponses(): void {
   ])("reports %i %s (%s) for a listing at once", async (status, reason, message, words) => {
     stub.respond = () => googleError(status, reason, message);
 
-    const failure = await failureOf((await open()).list(""));
+    const failure = await failureOf(keysIn(await open(), ""));
 
     expect(failure).toMatchObject({ code: "REFUSED", message: expect.stringContaining(words) });
     expect(stub.requests).toHaveLength(1);
@@ -333,7 +334,7 @@ function describeResponses(): void {
     const limit = googleError(status, "rateLimitExceeded", "Slow down.");
     stub.respond = () => (stub.requests.length === 1 ? limit : page());
 
-    expect(await (await open()).list("")).toEqual([]);
+    expect(await keysIn(await open(), "")).toEqual([]);
   });
 
   it("tells a missing bucket from a missing object in a download's plain text", async () => {
@@ -427,7 +428,7 @@ function describeTransfers(): void {
       await expectRoundTrip(key, Buffer.from(key));
     }
 
-    expect(await (await open({ endpoint: server.endpoint })).list("odd/a")).toEqual(keys);
+    expect(await keysIn(await open({ endpoint: server.endpoint }), "odd/a")).toEqual(keys);
   });
 
   it("continues where the server says, after a partial chunk and after a failure", async () => {
@@ -488,7 +489,7 @@ function describeTransfers(): void {
     const bucket = await open({ endpoint: server.endpoint });
 
     await expect(bucket.write("damaged/a", piecesOf(LARGE))).rejects.toThrow(words);
-    expect(await bucket.list("damaged/")).toEqual([]);
+    expect(await keysIn(bucket, "damaged/")).toEqual([]);
   });
 
   it("deletes the object that the emulator creates when it is asked for a status", async () => {
@@ -501,7 +502,7 @@ function describeTransfers(): void {
     });
 
     await expect(bucket.write("early/a", piecesOf(LARGE))).rejects.toThrow("so it was deleted");
-    expect(await bucket.list("early/")).toEqual([]);
+    expect(await keysIn(bucket, "early/")).toEqual([]);
   });
 
   it("returns the stored bytes of an object with Content-Encoding gzip", async () => {

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { describeVolume } from "../../../src/api/admin/describe-volume.ts";
 import { exchangeHolds } from "../../../src/api/holds/remote-holds.ts";
-import { onePiece } from "../../../src/backup/backup-destination.ts";
+import { onePiece, keysIn } from "../../../src/backup/backup-destination.ts";
 import { copyOffers, offerBuffer } from "../../../src/backup/buffer-handover.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
 import { createCredentials } from "../../../src/tls/certificate-folder.ts";
@@ -36,7 +36,7 @@ async function startTakeover(record: DnsRecord) {
     folder: { destination: new FolderDestination(join(root, "bucket")), key: "" },
     note: (sentence) => void notes.push(sentence),
     signal: stop.signal,
-  }).then(() => own.disk.list(""));
+  }).then(() => keysIn(own.disk, ""));
   return { dns, stop, copied, note: await poll("there is a note", () => notes[0] ?? null) };
 }
 

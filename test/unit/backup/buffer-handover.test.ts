@@ -5,7 +5,7 @@ import type { IncomingMessage } from "node:http";
 import { Agent, get } from "node:https";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts";
+import { joinPieces, onePiece, keysIn } from "../../../src/backup/backup-destination.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
 import { takeOverBuffers } from "../../../src/cli/raftctl/archive/buffer-takeover.ts";
@@ -65,7 +65,7 @@ it("copies the old archiver's files, and after a restart only the new ones", asy
   await oldDisk.write("changes/3.changes", onePiece(Buffer.from("third")));
   await takeOver();
 
-  const names = await disk.list("");
+  const names = await keysIn(disk, "");
   const texts = await Promise.all(
     names.map(async (name) => String(await joinPieces(disk.read(name)))),
   );
@@ -80,14 +80,16 @@ it.each([{ token: NEW }, { key: "another/" }])(
 
     await takeOver(successor);
 
-    expect(await disk.list("")).toEqual([]);
+    expect(await keysIn(disk, "")).toEqual([]);
     expect(notes).toEqual([expect.stringContaining("skipping an address")]);
   },
 );
 
 it("refuses to start without access to the bucket only while the old archiver runs", async () => {
   const { destination, offered, takeOver } = await start();
-  destination.list = () => Promise.reject(new BackupError("REFUSED", "access is denied"));
+  destination.listing = () => {
+    throw new BackupError("DENIED", "access is denied");
+  };
 
   await expect(takeOver()).rejects.toThrow("access is denied");
 
@@ -101,13 +103,15 @@ it("asks the old archiver again after a broken connection", async () => {
 
   await takeOver();
 
-  expect(await disk.list("")).toEqual(FILES);
+  expect(await keysIn(disk, "")).toEqual(FILES);
 });
 
 it("checks the bucket if it stays unknown whether an old archiver runs", async () => {
   const { oldDisk, destination, takeOver } = await start();
   oldDisk.list = () => Promise.reject(new BackupError("UNAVAILABLE", "not now"));
-  destination.list = () => Promise.reject(new BackupError("REFUSED", "access is denied"));
+  destination.listing = () => {
+    throw new BackupError("DENIED", "access is denied");
+  };
 
   await expect(takeOver()).rejects.toThrow("access is denied");
 });

@@ -1,3 +1,5 @@
+import { createHash } from "node:crypto";
+import type { ServerResponse } from "node:http";
 import { describe, expect, it } from "vitest";
 import { joinPieces, keysIn } from "../../../../src/backup/backup-destination.ts";
 import { withoutSecrets } from "../../../../src/backup/buckets/without-secrets.ts";
@@ -9,6 +11,7 @@ import { pieces, start, useTestCredentials } from "../s3/fake-bucket.ts";
 
 useTestCredentials();
 
+const ETAG = `"${createHash("md5").update("content").digest("hex")}"`;
 const SLOW_DOWN = { status: 503, code: "SlowDown" };
 /** No test waits this long, so only its own events end the retries. */
 const PATIENT = { patienceMs: 3_600_000 };
@@ -63,6 +66,31 @@ describe("a download that breaks off", () => {
     const { server, destination } = await startWithObject();
     server.ignored.add("range");
     server.breaksAfter = () => 100;
+
+    await expect(joinPieces(destination.read("a"))).rejects.toMatchObject({ code: "UNAVAILABLE" });
+  });
+});
+
+describe("a download that a proxy ends early as if it were complete", () => {
+  it.each<[string, (response: ServerResponse) => void]>([
+    ["without a body", (response) => response.writeHead(200, { "content-length": 0 }).end()],
+    ["without a length", (response) => response.writeHead(200, { etag: ETAG }).end("con")],
+    [
+      "with a page",
+      (response) => response.writeHead(200, { "content-type": "text/html" }).end("Log in!"),
+    ],
+    ["with status 404", (response) => response.writeHead(404).end("404 page not found")],
+  ])("%s is not taken for a damaged or missing object", async (_how, answer) => {
+    const { server, destination } = await start();
+    server.objects.set("/b/a", { body: Buffer.from("content"), metadata: {} });
+    server.intercept = () => (server.calls.length === 1 ? answer : null);
+
+    expect((await joinPieces(destination.read("a"))).toString()).toBe("content");
+  });
+
+  it("is not believed if the lookup of its size is spoiled too", async () => {
+    const { server, destination } = await start();
+    server.intercept = () => (response) => response.writeHead(200, { etag: ETAG }).end("con");
 
     await expect(joinPieces(destination.read("a"))).rejects.toMatchObject({ code: "UNAVAILABLE" });
   });

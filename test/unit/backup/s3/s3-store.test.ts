@@ -249,6 +249,16 @@ describe("a refused request", () => {
     await expect(reading).rejects.toThrow(`the server says ${code}: "${message}"`);
   });
 
+  it("does not quote the client's XML parser for a gateway's page", async () => {
+    const { server, destination } = await start();
+    const page = "<html><body><h1>413 Request Entity Too Large</h1><hr></body></html>";
+    server.intercept = ({ operation }) =>
+      operation === "PutObject" ? (response) => response.writeHead(413).end(page) : null;
+
+    await expect(destination.write("a", pieces(1))).rejects.toThrow(/17 MiB.*ingress-nginx$/);
+    expect(server.count("PutObject")).toBe(1);
+  });
+
   it("is not taken for an upload because a proxy answers it with 200", async () => {
     const { server, destination } = await start();
     server.refuse = ({ operation }) =>

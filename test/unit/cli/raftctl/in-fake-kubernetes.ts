@@ -23,7 +23,14 @@ export async function startServer(): Promise<FakeApiServer> {
 }
 
 /** The exit code, and all that was printed. */
-export async function runRaftctl(...args: readonly string[]): Promise<readonly [number, string]> {
+export function runRaftctl(...args: readonly string[]): Promise<readonly [number, string]> {
+  return runRaftctlWith({}, args);
+}
+
+export async function runRaftctlWith(
+  settings: { readonly environment?: Record<string, string>; readonly signal?: AbortSignal },
+  args: readonly string[],
+): Promise<readonly [number, string]> {
   const lines: string[] = [];
   const code = await run(
     {
@@ -33,6 +40,7 @@ export async function runRaftctl(...args: readonly string[]): Promise<readonly [
       environment: {},
       signal: new AbortController().signal,
       nodeCommand: ["/no/such/node"],
+      ...settings,
     },
     {
       clock: new SystemClock(),
