@@ -113,7 +113,7 @@ export async function requireCredentials(client: S3Client, profile: Profile): Pr
   }
 }
 
-/** An outage of STS is retried. A program or a login is not, because it may ask the user each time. */
+/** An outage of STS is retried. A program or a login is not, since it may prompt the user. */
 function profileError({ name }: Profile, error: unknown): ProblemError {
   const source = `the AWS profile ${name}`;
   // This message quotes the program's arguments and output, which may hold secrets.
