@@ -21,23 +21,7 @@ export interface BackupDestination extends Partial<Disposable> {
    * ends only if it is complete, and its memory does not grow with its length. Keys ascend within
    * each folder, except on the few S3 servers that do not sort.
    */
-  listing?(prefix: string, options?: ListingOptions): AsyncIterable<ListedObject>;
-  /**
-   * Returns the sorted keys that begin with `folder`, which ends with a slash or is empty. `onCold`
-   * receives the keys that cannot be read now, because they are in a storage class such as Glacier.
-   */
-  list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]>;
-  /**
-   * Returns when the objects in `folder` that `isWanted` accepts were stored, in Unix milliseconds
-   * by the destination's own clock. An object is left out if its time is unknown. Use these times
-   * to check the times in file names, which come from the clock of whoever wrote the file.
-   */
-  storedTimes?(
-    folder: string,
-    isWanted: (key: string) => boolean,
-  ): Promise<ReadonlyMap<string, number>>;
-  /** Visits the keys that begin with `folder`, and fails if a subfolder cannot be read. */
-  scan?(folder: string, visit: (key: string, storedMs: number | null) => void): Promise<void>;
+  listing(prefix: string, options?: ListingOptions): AsyncIterable<ListedObject>;
   /** Deletes an object. It does nothing if the object does not exist. */
   delete(key: string): Promise<void>;
   /**
@@ -77,7 +61,7 @@ export async function keysIn(
   prefix: string,
 ): Promise<string[]> {
   const keys: string[] = [];
-  for await (const { key } of destination.listing?.(prefix) ?? []) {
+  for await (const { key } of destination.listing(prefix)) {
     keys.push(key);
   }
   return keys.sort();

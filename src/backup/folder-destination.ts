@@ -7,7 +7,6 @@ import { errorCode } from "../utils/thrown.ts";
 import { BackupError } from "./backup-error.ts";
 import {
   type BackupDestination,
-  keysIn,
   type ListedObject,
   type ListingOptions,
 } from "./backup-destination.ts";
@@ -64,29 +63,6 @@ export class FolderDestination implements BackupDestination {
 
   listing(prefix: string, options?: ListingOptions): AsyncIterable<ListedObject> {
     return listFiles(this.#root, prefix, options);
-  }
-
-  list(folder: string): Promise<readonly string[]> {
-    return keysIn(this, folder);
-  }
-
-  async storedTimes(
-    folder: string,
-    isWanted: (key: string) => boolean,
-  ): Promise<ReadonlyMap<string, number>> {
-    const times = new Map<string, number>();
-    for await (const { key, storedMs } of this.listing(folder)) {
-      if (storedMs !== null && isWanted(key)) {
-        times.set(key, storedMs);
-      }
-    }
-    return times;
-  }
-
-  async scan(folder: string, visit: (key: string, storedMs: number | null) => void): Promise<void> {
-    for await (const { key, storedMs } of this.listing(folder, { wantsAllFolders: true })) {
-      visit(key, storedMs);
-    }
   }
 
   async delete(key: string): Promise<void> {

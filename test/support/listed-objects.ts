@@ -11,7 +11,7 @@ export async function objectsIn(
   options: ListingOptions = {},
 ): Promise<readonly ListedObject[]> {
   const objects: ListedObject[] = [];
-  for await (const object of destination.listing?.(prefix, { wantsCold: true, ...options }) ?? []) {
+  for await (const object of destination.listing(prefix, { wantsCold: true, ...options })) {
     objects.push(object);
   }
   return objects;

@@ -88,34 +88,6 @@ export class BucketDestination implements BackupDestination, Disposable {
     } while (token !== null);
   }
 
-  async list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]> {
-    const keys: string[] = [];
-    await this.#visit(folder, onCold !== undefined, ({ key, isCold }) => {
-      keys.push(key);
-      if (isCold) {
-        onCold?.(key);
-      }
-    });
-    return keys.sort();
-  }
-
-  async storedTimes(
-    folder: string,
-    isWanted: (key: string) => boolean,
-  ): Promise<ReadonlyMap<string, number>> {
-    const times = new Map<string, number>();
-    await this.#visit(folder, false, ({ key, storedMs }) => {
-      if (storedMs !== null && isWanted(key)) {
-        times.set(key, storedMs);
-      }
-    });
-    return times;
-  }
-
-  scan(folder: string, visit: (key: string, storedMs: number | null) => void): Promise<void> {
-    return this.#visit(folder, false, ({ key, storedMs }) => visit(key, storedMs));
-  }
-
   async delete(key: string): Promise<void> {
     const { once, attempts } = this.#callsFor(key);
     try {
@@ -131,16 +103,6 @@ export class BucketDestination implements BackupDestination, Disposable {
     this.#closed.abort();
     this.#store[Symbol.dispose]?.();
     this.#network[Symbol.dispose]();
-  }
-
-  async #visit(
-    prefix: string,
-    wantsCold: boolean,
-    visit: (object: ListedObject) => void,
-  ): Promise<void> {
-    for await (const object of this.listing(prefix, { wantsCold })) {
-      visit(object);
-    }
   }
 
   #callsFor(key: string, { isConditional = false } = {}): ObjectCalls {

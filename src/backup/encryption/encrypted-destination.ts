@@ -80,19 +80,8 @@ export class EncryptedDestination implements BackupDestination, Disposable {
     return this.#encryption.decrypt(this.locationOf(key), this.#stored.read(key));
   }
 
-  async *listing(prefix: string, options?: ListingOptions): AsyncIterable<ListedObject> {
-    yield* this.#stored.listing?.(prefix, options) ?? [];
-  }
-
-  list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]> {
-    return this.#stored.list(folder, onCold);
-  }
-
-  async storedTimes(
-    folder: string,
-    isWanted: (key: string) => boolean,
-  ): Promise<ReadonlyMap<string, number>> {
-    return (await this.#stored.storedTimes?.(folder, isWanted)) ?? new Map();
+  listing(prefix: string, options?: ListingOptions): AsyncIterable<ListedObject> {
+    return this.#stored.listing(prefix, options);
   }
 
   delete(key: string): Promise<void> {

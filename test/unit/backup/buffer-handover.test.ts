@@ -97,9 +97,13 @@ it("refuses to start without access to the bucket only while the old archiver ru
   await expect(takeOver()).resolves.toBeUndefined();
 });
 
+function notNow(): never {
+  throw new BackupError("UNAVAILABLE", "not now");
+}
+
 it("asks the old archiver again after a broken connection", async () => {
   const { oldDisk, disk, takeOver } = await start();
-  vi.spyOn(oldDisk, "list").mockRejectedValueOnce(new BackupError("UNAVAILABLE", "not now"));
+  vi.spyOn(oldDisk, "listing").mockImplementationOnce(notNow);
 
   await takeOver();
 
@@ -108,7 +112,7 @@ it("asks the old archiver again after a broken connection", async () => {
 
 it("checks the bucket if it stays unknown whether an old archiver runs", async () => {
   const { oldDisk, destination, takeOver } = await start();
-  oldDisk.list = () => Promise.reject(new BackupError("UNAVAILABLE", "not now"));
+  oldDisk.listing = notNow;
   destination.listing = () => {
     throw new BackupError("DENIED", "access is denied");
   };

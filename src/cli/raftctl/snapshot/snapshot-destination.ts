@@ -103,7 +103,7 @@ async function keyInBucket(
  */
 async function hasObjects(bucket: BackupDestination, prefix: string): Promise<boolean> {
   try {
-    for await (const _ of bucket.listing?.(prefix) ?? []) {
+    for await (const _ of bucket.listing(prefix)) {
       return true;
     }
     return false;

@@ -24,7 +24,8 @@ async function serve(
 ): Promise<string> {
   const server = createServer((request, response) => {
     const [status, body] = respond(request);
-    response.writeHead(status, { "content-type": "application/xml" }).end(body);
+    const headers = { "content-type": "application/xml", "content-length": body.length, etag: "1" };
+    response.writeHead(status, headers).end(body);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => {
