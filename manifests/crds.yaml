@@ -67,6 +67,10 @@ spec:
           type: date
           jsonPath: .status.backup.recoverableUntil
           description: The age of the newest state that can be restored.
+        - name: Rollout
+          type: string
+          jsonPath: .status.rollout.phase
+          description: How far the last change of the pod template has come.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
@@ -142,6 +146,16 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches('^[^\\s]+$')
                       message: "spec.image must be an image reference without white space; leave it out for the operator's default"
+                rollout:
+                  description: How a new image, or any other change that replaces the pods, is tested. A change of these fields restarts nothing.
+                  type: object
+                  properties:
+                    canarySeconds:
+                      description: How long the first member with a new pod template must run, from the moment when it leads, before the others follow. If unset, the operator's default applies, which is normally 120. With 0, a change waits neither for a canary nor for other clusters, and is never taken back.
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 3600
                 maxFormatVersion:
                   description: The highest disk format that the cluster may begin to use, so that it can still be downgraded. A request that needs a newer one is refused. A value below 19 counts as 19, because every format up to that one is always usable. The condition FormatLimited reports whether the cluster is within the limit. A change restarts nothing.
                   type: integer
@@ -819,7 +833,7 @@ spec:
                   enum: [debug, info, warn, error]
                   default: info
                 connectionsMax:
-                  description: Maximum number of connections to each port of a member. If unset, it is 2,000, and the client port accepts more if the memory limit allows. A change replaces the pods one at a time.
+                  description: Maximum number of connections to each port of a member. If unset, it is 2,000, except on the client port, where it follows from the memory limit. The client port never accepts more than the memory allows. A change replaces the pods one at a time.
                   type: integer
                   format: int32
                   minimum: 100
@@ -1563,7 +1577,7 @@ spec:
                   description: Selects the pods, for `kubectl scale` and autoscalers.
                   type: string
                 image:
-                  description: The last image that ran, or the operator's default. The members use it while spec.image is unset.
+                  description: The proven image, which changes when a rollout is complete. Backups, restores and mirrors use it, and so do the members while spec.image is unset.
                   type: string
                 nodeImages:
                   description: The CPU architectures that the images in one image repository support. Images from other repositories are assumed to support only amd64.
@@ -2094,6 +2108,77 @@ spec:
                           type: string
                         firstNodeID:
                           description: The lowest id of the members whose claims must have been created for this move.
+                          type: string
+                rollout:
+                  description: The proven pod template, and the rollout of another one.
+                  type: object
+                  # The default shows the operator that this CRD can store the record.
+                  default: {}
+                  properties:
+                    phase:
+                      description: Queued, Canary, Rolling, Complete, TakenBack, Held, Repairing or Immediate.
+                      type: string
+                    message:
+                      description: What the rollout waits for, or why it has failed.
+                      type: string
+                    since:
+                      description: When the phase began.
+                      type: string
+                      format: date-time
+                    templateHash:
+                      description: Identifies the settings of the new pod template.
+                      type: string
+                    image:
+                      description: The image of the new pod template.
+                      type: string
+                    tlsHash:
+                      description: Identifies the TLS policy with which the rollout began.
+                      type: string
+                    admittedUntil:
+                      description: Until when other clusters with the same new image wait for this rollout.
+                      type: string
+                      format: date-time
+                    testsImage:
+                      description: True if the cluster was healthy and only its image is new, so that a failure stops the other clusters with that image.
+                      type: boolean
+                    canary:
+                      description: The member that tests the new pod template.
+                      type: object
+                      required: [podName, podUID, transfers, leads, since]
+                      properties:
+                        podName:
+                          description: The member's pod.
+                          type: string
+                        podUID:
+                          description: The uid of that pod. The test begins again if the pod is evicted.
+                          type: string
+                        transfers:
+                          description: How often the operator has asked the leader to hand over to this member.
+                          type: integer
+                          format: int32
+                        leads:
+                          description: True once the member has been the leader.
+                          type: boolean
+                        since:
+                          description: When the member became the leader. Until then, it is the time of the last request.
+                          type: string
+                          format: date-time
+                    proven:
+                      description: The pod template that the operator puts back if a new one fails.
+                      type: object
+                      required: [templateHash, image, hasCertificates, fields]
+                      properties:
+                        templateHash:
+                          description: Identifies its settings.
+                          type: string
+                        image:
+                          description: Its image.
+                          type: string
+                        hasCertificates:
+                          description: Whether it mounts TLS certificates.
+                          type: boolean
+                        fields:
+                          description: The fields of the spec that it was built from, as JSON.
                           type: string
                 move:
                   description: The last move of a member from a Kubernetes node whose loss would stop all writes. If the move did not help, this record stays, and the operator does not try the move again.

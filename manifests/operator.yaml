@@ -330,6 +330,8 @@ spec:
             - --listen-http=[::]:8080
             - --metrics-authentication=true
             - --workers=4
+            - --canary-seconds=120
+            - --rollouts-max=20
             - --log-level=info
           env:
             - name: POD_NAME

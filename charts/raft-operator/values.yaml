@@ -74,6 +74,10 @@ monitoring:
 logLevel: info
 # The number of clusters that the operator reconciles at the same time.
 workers: 4
+# How long one member must run with a new pod template before the others follow, unless a cluster sets `spec.rollout.canarySeconds`. With 0, changes wait for nothing and are never taken back.
+canarySeconds: 120
+# The most clusters that roll out one image at the same time. One cluster begins, and each success admits one more.
+rolloutsMax: 20
 
 # Additional environment variables of the operator, as in a container's `env`.
 extraEnv: []

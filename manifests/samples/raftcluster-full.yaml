@@ -150,6 +150,10 @@ spec:
   # If true, every pod is stopped. Volumes, members and the cluster's identity are kept.
   # suspend: true
 
+  # How long one member must run with a new image or pod template before the others follow. With 0, nothing waits and nothing is taken back.
+  # rollout:
+  #   canarySeconds: 120
+
   # The highest disk format that the cluster may begin to use, so that it can still be downgraded. Default: no limit.
   # maxFormatVersion: 17
 

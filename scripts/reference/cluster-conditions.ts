@@ -79,10 +79,19 @@ const MEMBER_CHANGES: ReasonTexts<MemberChangeReason> = {
   RemovingMember: "wait",
 };
 
+const RolloutQueued: ReasonText = [
+  "The members keep their proven image, because [other clusters try the new one first](../operating/upgrading.md#upgrade-many-clusters).",
+  "Wait, unless the message says that the image has failed elsewhere.",
+];
+
 const SPEC_CHANGES: ReasonTexts<SpecChangeReason> = {
   RollingUpdate: [
-    "Some pods still run with an older spec. The operator replaces them one at a time.",
+    "Some pods still run with an older spec. The operator replaces them one at a time, and first waits for [a canary](../operating/upgrading.md#how-a-change-is-rolled-out).",
     "Wait, or find out [why the update does not finish](../operating/troubleshooting.md#a-change-of-the-spec-does-not-finish).",
+  ],
+  CanaryFailed: [
+    "A member with a new pod template has crashed or did not become ready, so no further member gets it. The message has the pod's last exit, and says whether the proven template was put back.",
+    "Correct the spec, or [continue anyway](../operating/upgrading.md#if-the-canary-fails).",
   ],
   ReplacingVolumes: [
     "The operator is [moving the members to other volumes](../operating/replacing-members.md#change-the-storageclass), because the StorageClass or the size has changed.",
@@ -219,6 +228,7 @@ export const CLUSTER_CONDITIONS: {
         SecretMissing,
         StepFailed,
         ...SPEC_CHANGES,
+        RolloutQueued,
         ...MEMBER_CHANGES,
         ...SLOW_STEPS,
       },
@@ -268,6 +278,7 @@ export const CLUSTER_CONDITIONS: {
           "Kubernetes refuses to create a member's pod, usually because of a ResourceQuota, a LimitRange or an admission policy.",
           "Change the rule that the message quotes, or adjust `spec.resources` or `spec.podTemplate` to satisfy it.",
         ],
+        CanaryFailed: SPEC_CHANGES.CanaryFailed,
         VolumesNotGrowing: SPEC_CHANGES.VolumesNotGrowing,
         JoinTimeout,
         StaleVolume,
@@ -376,6 +387,7 @@ export const CLUSTER_CONDITIONS: {
       True: { AllPodsUpdated: "nothing" },
       False: {
         ...SPEC_CHANGES,
+        RolloutQueued,
         OtherStorageClass: [
           "Some claims have another StorageClass than the spec names, and the operator has not seen that field change. This happens if a cluster adopts existing volumes. The cluster works normally.",
           "To move these members to the spec's class, [replace them](../operating/replacing-members.md#replace-a-member) one at a time.",
@@ -421,6 +433,7 @@ export const CLUSTER_CONDITIONS: {
         Suspending,
         Deleting,
         ...SPEC_CHANGES,
+        RolloutQueued,
       },
       False: {
         Reconciled: "nothing",

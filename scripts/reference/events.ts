@@ -57,6 +57,7 @@ export const EVENTS: {
     heading: "Events about pods and volumes",
     reasons: {
       RollingUpdate: "nothing",
+      CanaryPassed: "nothing",
       MovingMember: ["The operator evicts a pod, so that it starts on another Kubernetes node."],
       RestartingNode: [
         "A member restarts inside its container, for example because its memory limit has changed.",

@@ -106,6 +106,20 @@ function declareOptions(option: DeclareOption) {
       help: "serve /metrics only with a token that the API server allows to get it",
       parse: trueOrFalse,
     }),
+    canarySeconds: option({
+      name: "canary-seconds",
+      placeholder: "N",
+      default: "120",
+      help: "default of spec.rollout.canarySeconds: how long one member tests a new pod template",
+      parse: integer({ min: 0, max: 3600 }),
+    }),
+    rolloutsMax: option({
+      name: "rollouts-max",
+      placeholder: "N",
+      default: "20",
+      help: "most clusters that roll out one image at the same time",
+      parse: integer({ min: 1, max: 1000 }),
+    }),
     workers: option({
       name: "workers",
       placeholder: "N",

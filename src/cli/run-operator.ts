@@ -48,6 +48,8 @@ function createProcess(
         : null,
       listenHttp: options.listenHttp,
       metricsAuthentication: options.metricsAuthentication,
+      canarySeconds: options.canarySeconds,
+      rolloutsMax: options.rolloutsMax,
       workers: options.workers,
       adminDial: options.adminDial === "auto" ? "podAddress" : options.adminDial,
       resyncMs: options.resyncMs,

@@ -70,6 +70,11 @@ export interface SpecFields {
   readonly replicas: number;
   /** The image of the members. If unset, status.image is used, or the operator's default for a new cluster. */
   readonly image?: string;
+  /** How a new image, or any other change that replaces the pods, is tested. A change of these fields restarts nothing. */
+  readonly rollout?: {
+    /** How long the first member with a new pod template must run, from the moment when it leads, before the others follow. If unset, the operator's default applies, which is normally 120. With 0, a change waits neither for a canary nor for other clusters, and is never taken back. */
+    readonly canarySeconds?: number;
+  };
   /** The highest disk format that the cluster may begin to use, so that it can still be downgraded. A request that needs a newer one is refused. A value below 19 counts as 19, because every format up to that one is always usable. The condition FormatLimited reports whether the cluster is within the limit. A change restarts nothing. */
   readonly maxFormatVersion?: number;
   /** When the image is pulled, as for any container. */
@@ -462,7 +467,7 @@ export interface SpecFields {
   readonly terminationGracePeriodSeconds: number;
   /** The lowest level of the messages that the members log. */
   readonly logLevel: "debug" | "info" | "warn" | "error";
-  /** Maximum number of connections to each port of a member. If unset, it is 2,000, and the client port accepts more if the memory limit allows. A change replaces the pods one at a time. */
+  /** Maximum number of connections to each port of a member. If unset, it is 2,000, except on the client port, where it follows from the memory limit. The client port never accepts more than the memory allows. A change replaces the pods one at a time. */
   readonly connectionsMax?: number;
   /** What the members' metrics reveal. They need no login. */
   readonly metrics?: {

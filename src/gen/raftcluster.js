@@ -117,6 +117,17 @@ export const RESOURCE_SCHEMA = {
       }
      ]
     },
+    "rollout": {
+     "type": "object",
+     "properties": {
+      "canarySeconds": {
+       "type": "integer",
+       "format": "int32",
+       "minimum": 0,
+       "maximum": 3600
+      }
+     }
+    },
     "maxFormatVersion": {
      "type": "integer",
      "format": "int32",

@@ -13,6 +13,8 @@ import { AdminClient } from "./admin/admin-client.ts";
 import { API_GROUP } from "./crd/api-types.ts";
 import { createBackupLoops } from "./backup/backup-loops.ts";
 import { ClusterReconciler } from "./reconcile/cluster-reconciler.ts";
+import { Fleet } from "./reconcile/fleet.ts";
+import { isOfKind } from "./kube-runtime/kube-object.ts";
 import { closureVersion } from "./crd/closed-cluster.ts";
 import { type ClusterKey, keyText, OPERATOR_NAME } from "./crd/names.ts";
 import { rotationVersion } from "./crd/rotation.ts";
@@ -88,6 +90,10 @@ export interface OperatorProcessOptions {
    * server.
    */
   readonly metricsAuthentication: boolean;
+  /** How long a canary must run if the cluster's spec does not say. */
+  readonly canarySeconds: number;
+  /** The most clusters that roll out one image at the same time. */
+  readonly rolloutsMax: number;
   readonly workers: number;
   readonly adminDial: AdminDial;
   readonly resyncMs: number;
@@ -458,7 +464,10 @@ export class OperatorProcess {
     },
     dependencies: OperatorProcessDependencies,
   ): ClusterReconciler {
-    const { lease } = this.#options;
+    const { lease, canarySeconds, rolloutsMax } = this.#options;
+    const clusters = () =>
+      this.#loop.seesAll ? this.#loop.objects.filter((one) => isOfKind(one, RAFT_CLUSTERS)) : null;
+    const fleet = new Fleet({ rolloutsMax }, { clusters, now: Date.now });
     const objects = new OwnedObjects({ client });
     return new ClusterReconciler(
       {
@@ -471,6 +480,7 @@ export class OperatorProcess {
         isWatched: () => this.#loop.seesAll,
         admin: this.#admin,
         leaders: this.#leaders,
+        rollouts: { canarySeconds, askFleet: (cluster, image) => fleet.ask(cluster, image) },
         undeclaredUsers: (question, signal) =>
           findUndeclaredUsers(
             question,

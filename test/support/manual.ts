@@ -30,6 +30,7 @@ export type Runner = "local" | "kubernetes" | "clients" | "package" | "ci" | "no
 /** Why blocks that are marked `by-hand` are run by nobody, by a part of their text. */
 export const BY_HAND: Readonly<Record<string, string>> = {
   '"storageClassName":"fast"': "needs a second StorageClass; a scenario creates one and does this",
+  "rollout-now=GENERATION": "needs a failed rollout; the scenario of random trouble runs it",
   "etcdctl user add root": "asks for passwords; a scenario runs it in a terminal and types them",
   "generic old-etcd":
     "needs an etcd at the example's addresses; a scenario migrates one in this way",

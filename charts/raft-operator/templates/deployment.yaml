@@ -54,6 +54,8 @@ spec:
             - --metrics-authentication=true
             {{- end }}
             - --workers={{ .Values.workers }}
+            - --canary-seconds={{ hasKey .Values "canarySeconds" | ternary .Values.canarySeconds 120 }}
+            - --rollouts-max={{ .Values.rolloutsMax | default 20 }}
             - --log-level={{ .Values.logLevel }}
           env:
             - name: POD_NAME

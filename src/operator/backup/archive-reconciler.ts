@@ -1,3 +1,4 @@
+import { provenImage } from "../crd/rollout.ts";
 import { isDeepStrictEqual } from "node:util";
 import {
   type ArchiveStatus,
@@ -265,8 +266,8 @@ function withEarlier(
  * Returns where and how the cluster is backed up, or null until the cluster has an id and an image.
  */
 function targetOf(cluster: RaftCluster, schedule: Schedule): BackupTarget | null {
-  const { metadata, spec, status } = cluster;
-  const image = spec.image ?? status?.image;
+  const { metadata, status } = cluster;
+  const image = provenImage(cluster);
   const clusterID = status?.clusterID;
   if (image === undefined || clusterID === undefined) {
     return null;

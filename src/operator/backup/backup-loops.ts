@@ -32,8 +32,8 @@ function firstBackupVersion({ status = {} }: StoredCluster): string {
 
 /**
  * The watch that triggers the backup controllers when a RaftCluster's spec changes, when a mirror
- * closes or opens it, with each phase of a restore in place, when it needs its first backup, and
- * when a trial is requested.
+ * closes or opens it, with each phase of a restore in place, when it needs its first backup, when
+ * another image is proven, and when a trial is requested.
  * Clusters without backups trigger nothing, because each reconcile costs an API request.
  */
 const CLUSTER_SPECS = optionalWatch(RAFT_CLUSTERS, {
@@ -41,7 +41,7 @@ const CLUSTER_SPECS = optionalWatch(RAFT_CLUSTERS, {
   keeps: keeping(RAFT_CLUSTERS, (cluster) => ({ hasBackups: hasBackups(cluster) })),
   toKey: (kept) => (kept["hasBackups"] === true ? keyOf(kept) : null),
   versionOf: (cluster) =>
-    `${cluster.metadata.generation} ${closureVersion(cluster)} ${restoreVersion(cluster)} ${firstBackupVersion(cluster)} ${cluster.metadata.annotations?.[TRIAL_REQUEST]}`,
+    `${cluster.metadata.generation} ${closureVersion(cluster)} ${restoreVersion(cluster)} ${firstBackupVersion(cluster)} ${textAt(cluster, "status", "image")} ${cluster.metadata.annotations?.[TRIAL_REQUEST]}`,
 });
 
 /** Triggers a cluster's schedule when any of its backups changes, even one made by hand. */

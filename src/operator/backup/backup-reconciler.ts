@@ -1,3 +1,4 @@
+import { provenImage } from "../crd/rollout.ts";
 import { isDeepStrictEqual } from "node:util";
 import type { RaftCluster, ClusterEvent } from "../crd/api-types.ts";
 import { isSuspensionInEffect } from "../crd/api-types.ts";
@@ -369,7 +370,7 @@ export class BackupReconciler implements Reconciler {
     const ref = { kind: RAFT_CLUSTERS, namespace, name: backup.spec.clusterName };
     const found = await this.#client.get(ref, signal);
     const cluster = found === null ? null : toRaftCluster(found);
-    const image = cluster?.spec.image ?? cluster?.status?.image;
+    const image = cluster === null ? undefined : provenImage(cluster);
     const clusterID = cluster?.status?.clusterID;
     return cluster === null ||
       image === undefined ||

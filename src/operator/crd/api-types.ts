@@ -1,5 +1,6 @@
 import type { SpecFields } from "../../gen/raftcluster.js";
 import type { TlsPolicy } from "../../tls/policy.ts";
+import type { RolloutStatus } from "./rollout-status.ts";
 import type { ClusterReasons, CopiedReason, EventReason } from "./reasons.ts";
 
 /**
@@ -561,8 +562,8 @@ export interface RaftClusterStatus {
   readonly readyReplicas?: number;
   readonly selector?: string;
   /**
-   * The image that the nodes use while `spec.image` is unset, so that upgrading the operator does
-   * not change their image.
+   * The proven image. The nodes use it while `spec.image` is unset, so that upgrading the operator
+   * does not change their image.
    */
   readonly image?: string;
   /**
@@ -633,6 +634,7 @@ export interface RaftClusterStatus {
   readonly upcomingPods?: readonly UpcomingPod[];
   readonly replacements?: ReplacementsStatus;
   readonly move?: MoveStatus;
+  readonly rollout?: RolloutStatus;
   readonly recovery?: RecoveryStatus;
   readonly restore?: RestoreStatus;
   readonly rotation?: RotationStatus;

@@ -57,6 +57,7 @@ export type MemberChangeReason =
 /** The reasons which mean that a change of the spec has not reached all pods and volumes yet. */
 export const SPEC_CHANGE_REASONS = [
   "RollingUpdate",
+  "CanaryFailed",
   "ReplacingVolumes",
   "ResizingVolumes",
   "VolumesNotGrowing",
@@ -91,6 +92,7 @@ export interface ClusterReasons {
       | "MovingMember"
       | "MemberRestarting"
       | "MembersTooOld"
+      | "RolloutQueued"
       | "MembersNotReady";
   };
   Available: { True: "QuorumHealthy"; False: UnavailableReason; Unknown: "AdminUnreachable" };
@@ -100,6 +102,7 @@ export interface ClusterReasons {
       | MemberChangeReason
       | SpecChangeReason
       | SlowStepReason
+      | "RolloutQueued"
       | "Bootstrapping"
       | "WaitingForMembers"
       | "Suspending"
@@ -118,7 +121,12 @@ export interface ClusterReasons {
   EvenSize: { True: "EvenReplicas"; False: "OddReplicas" | "Suspended" };
   UpToDate: {
     True: "AllPodsUpdated";
-    False: SpecChangeReason | "OtherStorageClass" | "ChangedByHand" | "OperatorDefaultsChanged";
+    False:
+      | SpecChangeReason
+      | "RolloutQueued"
+      | "OtherStorageClass"
+      | "ChangedByHand"
+      | "OperatorDefaultsChanged";
     Unknown: "NoWorkload";
   };
   Paused: { True: "PausedBySpec"; False: "NotPaused" };
@@ -129,6 +137,7 @@ export interface ClusterReasons {
       | LastingBlockReason
       | "AdminUnreachable"
       | "AppSecretMissing"
+      | "CanaryFailed"
       | "LoginImpossible"
       | "PodRefused"
       | "QuorumLost"
@@ -281,6 +290,7 @@ export interface EventReasons {
   pods:
     | "RollingUpdate"
     | "MovingMember"
+    | "CanaryPassed"
     | "RestartingNode"
     | "WaitingForEviction"
     | "EvictionNotPermitted"

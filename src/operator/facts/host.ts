@@ -106,6 +106,10 @@ export interface PodObservation {
   readonly termination: PodTermination | null;
   /** True if the pod passes its readiness probe. */
   readonly ready: boolean;
+  /** When `ready` last changed, in RFC 3339. It is absent if that is not known. */
+  readonly readyChangedAt?: string;
+  /** The hash of the settings that the pod was created from. A local cluster's pod has none. */
+  readonly inputHash?: string;
   /** How often the pod's process has restarted since it last ran for a long time. */
   readonly restarts: number;
   /** How the pod's process last exited by itself. It is absent if that is not known. */

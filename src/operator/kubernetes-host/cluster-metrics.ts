@@ -67,7 +67,7 @@ function secondsOf(time: string | undefined): number | null {
   return Number.isNaN(ms) ? null : ms / 1000;
 }
 
-/** Returns the parts of a RaftCluster's status that the operator exports as metrics. */
+/** Returns the parts of a RaftCluster's status that the metrics and the fleet's rollouts need. */
 export function shownStatus({ status }: StoredCluster): Readonly<Record<string, unknown>> {
   const { conditions: all = [], backup, archive, rotation, missingSecrets } = status ?? {};
   const conditions = all.map(({ type, status, reason, lastTransitionTime }) => ({
@@ -77,7 +77,8 @@ export function shownStatus({ status }: StoredCluster): Readonly<Record<string, 
     lastTransitionTime,
   }));
   const members = status?.members?.map(({ ordinal }) => ({ ordinal }));
-  return { status: { conditions, members, backup, archive, rotation, missingSecrets } };
+  const { proven: _large, ...rollout } = status?.rollout ?? {};
+  return { status: { conditions, members, backup, archive, rotation, missingSecrets, rollout } };
 }
 
 /**

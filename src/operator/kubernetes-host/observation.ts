@@ -23,7 +23,9 @@ import { readImageRecord } from "../crd/node-images.ts";
 import { buildPodTemplate } from "./manifests/pod-template.ts";
 import { hasCertificates } from "../crd/api-types.ts";
 import { quantityValue } from "../crd/schema.ts";
-import { isHashOfInput, templateInput } from "./manifests/template-input.ts";
+import { withSpecInForce } from "../crd/rollout.ts";
+import { isHashOfInput, templateInput } from "../crd/template-input.ts";
+import { conditionOf } from "../kube-runtime/kube-object.ts";
 import { isFileSystemPending, requestedBytesOf } from "./claim-size.ts";
 import { isUnused } from "./claims.ts";
 import { isImageSetByHand, RESTARTED_AT } from "./hand-changes.ts";
@@ -84,7 +86,7 @@ export function wantedTemplate(
   cluster: RaftCluster,
   workload: WorkloadObservation | null,
 ): WantedTemplate | null {
-  const image = cluster.spec.image ?? cluster.status?.image ?? workload?.image;
+  const image = withSpecInForce(cluster).spec.image ?? cluster.status?.image ?? workload?.image;
   return image === undefined
     ? null
     : {
@@ -126,6 +128,8 @@ export function observePod(facts: {
   const machine = pod.spec?.nodeName ?? null;
   const nodeState = facts.nodeStates.get(machine ?? "") ?? "unknown";
   const ip = podIp(pod);
+  const inputHash = annotationOf(facts, TEMPLATE_INPUT_HASH_ANNOTATION);
+  const readyChangedAt = conditionOf(pod, "Ready")?.lastTransitionTime;
   return [
     {
       ordinal,
@@ -143,6 +147,8 @@ export function observePod(facts: {
               isForced: isForced(pod),
             },
       ready: isReady(pod),
+      ...(readyChangedAt && { readyChangedAt }),
+      ...(inputHash && { inputHash }),
       restarts: restartsOf(pod),
       ...lastExitOf(pod),
       runsSince: runsSince(pod),
@@ -199,36 +205,43 @@ function freshnessOf(facts: {
   readonly template: WantedTemplate | null;
   readonly statefulSet: StatefulSet | null;
 }): Pick<PodObservation, "upToDate" | "outdatedBy"> {
-  const { cluster, pod, template, statefulSet } = facts;
+  const { cluster, template, statefulSet } = facts;
   // The cluster's image is not known yet, so there is no desired pod template to compare with. The
   // pod is then reported with `operatorDefaults`, the kind of difference that triggers no rolling
   // update, since there is no reason to replace it.
   if (template === null) {
     return { upToDate: false, outdatedBy: "operatorDefaults" };
   }
-  // Admission may drop a pod's annotations. If the pod comes from the present template, those of
-  // the template count, or it would be restarted forever.
+  const restart = templateAnnotation(statefulSet, RESTARTED_AT);
+  if (restart !== null && annotationOf(facts, RESTARTED_AT) !== restart) {
+    return { upToDate: false, outdatedBy: "spec" };
+  }
+  if (annotationOf(facts, TEMPLATE_HASH_ANNOTATION) === template.hash) {
+    return { upToDate: true, outdatedBy: null };
+  }
+  const input = templateInput(withSpecInForce(cluster).spec, template.image, {
+    hasCertificates: hasCertificates(cluster),
+  });
+  const isSameInput = isHashOfInput(annotationOf(facts, TEMPLATE_INPUT_HASH_ANNOTATION), input);
+  return { upToDate: false, outdatedBy: isSameInput ? "operatorDefaults" : "spec" };
+}
+
+/**
+ * Admission may drop a pod's annotations. If the pod comes from the present template, those of the
+ * template count, or it would be restarted forever.
+ */
+function annotationOf(
+  { pod, statefulSet }: { readonly pod: Pod; readonly statefulSet: StatefulSet | null },
+  name: string,
+): string | null {
   const revision = pod.metadata.labels?.[REVISION_LABEL];
   const lacksOwn =
     pod.metadata.annotations?.[TEMPLATE_HASH_ANNOTATION] === undefined &&
     revision !== undefined &&
     revision === statefulSet?.status?.updateRevision;
-  const annotationOf = (annotation: string): string | null =>
-    lacksOwn
-      ? templateAnnotation(statefulSet, annotation)
-      : (pod.metadata.annotations?.[annotation] ?? null);
-  const restart = templateAnnotation(statefulSet, RESTARTED_AT);
-  if (restart !== null && annotationOf(RESTARTED_AT) !== restart) {
-    return { upToDate: false, outdatedBy: "spec" };
-  }
-  if (annotationOf(TEMPLATE_HASH_ANNOTATION) === template.hash) {
-    return { upToDate: true, outdatedBy: null };
-  }
-  const input = templateInput(cluster.spec, template.image, {
-    hasCertificates: hasCertificates(cluster),
-  });
-  const isSameInput = isHashOfInput(annotationOf(TEMPLATE_INPUT_HASH_ANNOTATION), input);
-  return { upToDate: false, outdatedBy: isSameInput ? "operatorDefaults" : "spec" };
+  return lacksOwn
+    ? templateAnnotation(statefulSet, name)
+    : (pod.metadata.annotations?.[name] ?? null);
 }
 
 function templateAnnotation(statefulSet: StatefulSet | null, name: string): string | null {

@@ -252,20 +252,25 @@ export function transferFrom(
   leaving: string,
 ): Extract<LeaderStep, { kind: "transferLeadership" }> | null {
   const successor = successorOf(view, leaving);
-  return successor === null
-    ? null
-    : {
-        kind: "transferLeadership",
-        leader: view.leaderTarget,
-        call: {
-          configurationIndex: view.leader.configurationIndex,
-          nodeId: successor.node.nodeId,
-        },
-        event: normalEvent(
-          "TransferringLeadership",
-          `handing leadership from ${view.leaderTarget.podName} to ${successor.podName} (node ${successor.nodeID})`,
-        ),
-      };
+  return successor && transferTo(view, successor);
+}
+
+export function transferTo(
+  view: MembershipView,
+  successor: ViewMember,
+): Extract<LeaderStep, { kind: "transferLeadership" }> {
+  return {
+    kind: "transferLeadership",
+    leader: view.leaderTarget,
+    call: {
+      configurationIndex: view.leader.configurationIndex,
+      nodeId: successor.node.nodeId,
+    },
+    event: normalEvent(
+      "TransferringLeadership",
+      `handing leadership from ${view.leaderTarget.podName} to ${successor.podName} (node ${successor.nodeID})`,
+    ),
+  };
 }
 
 export function moveLeadership(view: MembershipView, victim: ViewMember): MembershipDecision {

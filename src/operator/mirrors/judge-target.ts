@@ -1,3 +1,4 @@
+import { provenImage } from "../crd/rollout.ts";
 import { FINALIZER, isSuspensionInEffect, type RaftCluster } from "../crd/api-types.ts";
 import { hasCustomMachine, onlyForKeys } from "../crd/custom-machine.ts";
 import type { MirrorObstacle } from "../crd/reasons.ts";
@@ -42,11 +43,7 @@ export function judgeTarget(
 }
 
 function judgeCluster(mirror: RaftMirror, cluster: RaftCluster): TargetVerdict {
-  const {
-    metadata,
-    spec,
-    status: { clusterID, conditions = [], image: usualImage } = {},
-  } = cluster;
+  const { metadata, status: { clusterID, conditions = [] } = {} } = cluster;
   const name = `RaftCluster ${metadata.name}`;
   if (isSuspensionInEffect(cluster)) {
     return blocked(
@@ -54,8 +51,11 @@ function judgeCluster(mirror: RaftMirror, cluster: RaftCluster): TargetVerdict {
       `${name} is suspended: the mirror continues when the cluster is resumed`,
     );
   }
-  const image = spec.image ?? usualImage;
-  const isReady = conditions.some(({ type, status }) => type === "Ready" && status === "True");
+  const image = provenImage(cluster);
+  const isReady = conditions.some(
+    ({ type, status, reason }) =>
+      type === "Ready" && (status === "True" || reason === "RolloutQueued"),
+  );
   // Only the first start waits for all members. Later, a quorum is enough.
   if (image === undefined || clusterID === undefined || !(isReady || hasStarted(mirror))) {
     return blocked(

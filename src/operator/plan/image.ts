@@ -1,4 +1,5 @@
 import { copiedCluster } from "../crd/cluster-record.ts";
+import { withSpecInForce } from "../crd/rollout.ts";
 import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
 
 /**
@@ -10,7 +11,7 @@ export function wantedImage(
   { cluster, workload, pods }: ClusterObservation,
   defaultImage: string,
 ): string {
-  const { spec, status } = cluster;
+  const { spec, status } = withSpecInForce(cluster);
   // A status that was lost or never written has the CRD's default of -1.
   const isTakenBack = (status?.observedGeneration ?? -1) >= 0 && !pods.some(provesImage);
   const running = status?.image ?? (isTakenBack ? null : workload?.image);
@@ -18,16 +19,20 @@ export function wantedImage(
 }
 
 /**
- * Returns the image to record in the status, which is used if `spec.image` is removed later. An
- * image from the spec is only recorded once a node has run it, because it may be impossible to
- * pull.
+ * Returns the image to record in the status, which is used if `spec.image` is removed later. It
+ * is the image of the proven template. Without one, an image from the spec is recorded once a node
+ * has run it, because it may be impossible to pull.
  */
 export function recordedImage(
   { cluster, pods }: ClusterObservation,
   wanted: string,
 ): string | undefined {
+  const { rollout, image } = cluster.status ?? {};
+  if (rollout?.proven !== undefined || (rollout?.phase !== undefined && image !== undefined)) {
+    return rollout.proven?.image ?? image;
+  }
   const isProven = cluster.spec.image === undefined || pods.some(provesImage);
-  return isProven ? wanted : cluster.status?.image;
+  return isProven ? wanted : image;
 }
 
 /**

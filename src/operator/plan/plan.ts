@@ -29,6 +29,8 @@ import { withPresentVolumes } from "../members/ordinals.ts";
 import { activeRestore } from "../crd/restore.ts";
 import { decideRestore } from "./restore.ts";
 import { planRoll } from "./roll.ts";
+import { planRollout, type RolloutPolicy } from "./rollout.ts";
+import { provenImage } from "../crd/rollout.ts";
 import { transferFrom } from "../members/scale-in.ts";
 import { isPlacingMember } from "../members/kept-out.ts";
 import { miscountedPods } from "../members/spread.ts";
@@ -99,6 +101,8 @@ export interface PlanContext {
    * added or removed. Default false.
    */
   readonly budgetTooLoose?: boolean;
+  /** How new pod templates are tested. Without it, they reach all members untested. */
+  readonly rollouts?: RolloutPolicy | undefined;
 }
 
 export interface Ensured extends WorkloadTarget {
@@ -123,8 +127,9 @@ interface Facts extends Verdicts {
 }
 
 /**
- * Returns the operator's next action to bring the cluster closer to its spec. The only side effect
- * is that `context.transients` remembers the status conditions.
+ * Returns the operator's next action to bring the cluster closer to its spec. The only side effects
+ * are that `context.transients` remembers the status conditions, and that the fleet reserves a
+ * place for a rollout.
  */
 export function plan(verdicts: Verdicts, context: PlanContext): Step {
   const facts = factsOf(verdicts, context);
@@ -220,6 +225,10 @@ function decide(facts: Facts): Step {
   if (wrongEntry !== null) {
     return { kind: "clearWrongAbandonment", clusterId: wrongEntry };
   }
+  const rollout = rolloutStep(facts);
+  if (rollout !== null) {
+    return rollout;
+  }
   if (isSuspended(spec)) {
     return suspensionStep(facts);
   }
@@ -248,6 +257,17 @@ function decide(facts: Facts): Step {
 function presentStatus(facts: Facts): Pick<StatusUpdate, "status" | "events"> {
   const status = statusOf(facts, null);
   return { status, events: statusEvents(facts.observation.cluster, status) };
+}
+
+function rolloutStep(facts: Facts): Step | null {
+  const decision = facts.context.rollouts && planRollout(facts, facts.context.rollouts);
+  if (!decision) {
+    return null;
+  }
+  const { rollout, events = [], handOver = null } = decision;
+  const { operation } = facts.observation.cluster.status ?? {};
+  const decisions = { ...(operation && { operation }), rollout };
+  return { kind: "recordRollout", handOver, ...decided(facts, decisions, events) };
 }
 
 /** An older CRD drops the list from the status. The pods then start one at a time. */
@@ -315,7 +335,8 @@ function restoreStep(facts: Facts): Step | null {
   const { newClusterId, failure, skipped } = facts.context;
   const isRefused = skipped?.has("fillRestoreVolume") === true && failure?.needsPerson === true;
   const refusal = isRefused && failure.step === "fillRestoreVolume" ? failure.message : null;
-  const decision = decideRestore({ ...facts, newClusterId, refusal });
+  const image = provenImage(facts.observation.cluster) ?? facts.image;
+  const decision = decideRestore({ ...facts, image, newClusterId, refusal });
   if (decision?.kind !== "record") {
     return decision?.step ?? null;
   }
@@ -643,11 +664,15 @@ function joinTimeoutOf({ observation, view, nowMs }: Facts, why: string): JoinTi
 }
 
 /**
- * Whether the cluster is ready, or is available and waiting for the user. In both cases there is no
- * reason to reconcile again soon.
+ * Whether the cluster is ready, waits for other clusters, or is available and waiting for the user.
+ * In these cases there is no reason to reconcile again soon.
  */
 function isSettled({ conditions: { Ready, Stalled, Available } }: Facts): boolean {
-  return Ready.status === "True" || (Stalled.status === "True" && Available.status === "True");
+  return (
+    Ready.status === "True" ||
+    Ready.reason === "RolloutQueued" ||
+    (Stalled.status === "True" && Available.status === "True")
+  );
 }
 
 function reserveBootstrap(
@@ -735,6 +760,7 @@ function decided(
     | "operation"
     | "joinTimeout"
     | "move"
+    | "rollout"
     | "tls"
     | "nodeImages"
     | "members"

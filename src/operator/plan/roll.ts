@@ -9,6 +9,9 @@ import { isMemberless } from "../members/memberless.ts";
 import { knowsMembers, majorityOf, type PlanFacts } from "../members/membership-view.ts";
 import { transferFrom } from "../members/scale-in.ts";
 import { hasLongHadNoLeader, isRollStalled } from "./stalled-roll.ts";
+import { podsWith, voterPods } from "./canary.ts";
+import { hasCertificates } from "../crd/api-types.ts";
+import { askedSettings, currentRollout } from "../crd/rollout.ts";
 import type { Step } from "./step.ts";
 import { indispensablePods } from "../members/deleted-claims.ts";
 import { findOldMembers, isUpgradeStopped } from "../facts/old-members.ts";
@@ -48,6 +51,7 @@ interface Voters {
  * - A single voter is restarted too: whoever changes the spec accepts the short outage.
  * - A pod that can vote is left alone if its successor could not be scheduled.
  * - A pod whose claim is being deleted is left alone unless a majority has intact claims.
+ * - A pod that can vote waits for the canary of a rollout. See `isHeldByRollout`.
  * - Members before release 0.7.0 are left alone while they are the quorum that newer pods refuse.
  *
  * Only a ready voter is evicted instead of deleted, and only where the quorum can spare one.
@@ -92,6 +96,7 @@ export function planRoll(facts: PlanFacts): Step | null {
     .filter(({ pod }) => !(isOutdated(pod) && indispensable.includes(pod.name)))
     .map((due) => ({ ...due, standing: standingOf(due.pod) }))
     .filter(({ pod, standing }) => standing === "idle" || pod.whyStrandedByRestart === undefined)
+    .filter(({ pod, standing }) => !(isOutdated(pod) && isHeldByRollout(standing, facts)))
     .sort((left, right) => STANDINGS.indexOf(left.standing) - STANDINGS.indexOf(right.standing));
   if (next === undefined || !mayGo(next, voters, facts)) {
     return null;
@@ -119,6 +124,18 @@ export function planRoll(facts: PlanFacts): Step | null {
 
 function isOutdated({ upToDate, outdatedBy }: PodObservation): boolean {
   return !upToDate && outdatedBy === "spec";
+}
+
+/** Whether the state of the rollout keeps the present template from another pod. */
+function isHeldByRollout(standing: Standing, facts: PlanFacts): boolean {
+  const { cluster } = facts.observation;
+  const phase = currentRollout(cluster)?.phase;
+  if (phase === "Canary") {
+    return standing !== "idle" && podsWith(askedSettings(cluster), voterPods(facts)).length > 0;
+  }
+  // The template of a waiting cluster is the proven one, except that it gets certificates at once.
+  const isUnproven = cluster.status?.rollout?.proven?.hasCertificates !== hasCertificates(cluster);
+  return phase === "Held" || (phase === "Queued" && isUnproven);
 }
 
 function mayGo(

@@ -92,6 +92,11 @@ export type Step =
   | ({ readonly kind: "recordVolumeChange" } & StatusStep)
   /** Records which pods a scale-up starts early or takes back, before the StatefulSet does so. */
   | ({ readonly kind: "recordUpcomingPods" } & StatusStep)
+  /** Records how far a new pod template may spread, and then gives the canary the leadership. */
+  | ({
+      readonly kind: "recordRollout";
+      readonly handOver: Extract<LeaderStep, { kind: "transferLeadership" }> | null;
+    } & StatusStep)
   /** Updates the details of the membership change in progress in the resource's status. */
   | ({ readonly kind: "amendOperation" } & StatusStep)
   /** Removes the membership change from the status, because it is complete or has been undone. */

@@ -1,6 +1,7 @@
 import type { RaftCluster } from "../crd/api-types.ts";
 import { literalText } from "../kubernetes-host/manifests/literal-text.ts";
 import { CLUSTER_LABEL, CONTAINER_NAME, objectLabels } from "../crd/names.ts";
+import { withSpecInForce } from "../crd/rollout.ts";
 import { buildPodTemplate } from "../kubernetes-host/manifests/pod-template.ts";
 import { combineResources, type Resources } from "./pod-resources.ts";
 import type {
@@ -105,7 +106,7 @@ export function buildRaftctlPod(
       {
         name: CONTAINER_NAME,
         image,
-        imagePullPolicy: cluster.spec.imagePullPolicy,
+        imagePullPolicy: withSpecInForce(cluster).spec.imagePullPolicy,
         command: ["sh", "-c", SHELL_LINE, "raftctl"],
         args: args.map(literalText),
         env,

@@ -96,6 +96,11 @@ async function execute(
     case "reserveRecovery":
       await writeStatus(step, host, request);
       return;
+    case "recordRollout": {
+      await writeStatus(step, host, request);
+      const otherwise = "the canary is not the leader yet";
+      return tryHandOver({ ...step, otherwise, action: "Rollout" }, dependencies, request);
+    }
     case "endRecovery":
       // At the end of a recovery from quorum loss, the old cluster's unreachable pods are deleted
       // before the status records that the recovery is over. Once it does, nothing would retry
@@ -311,6 +316,35 @@ async function callLeader(
   }
 }
 
+/** Transfers the leadership if a step asks for that. A failure only causes a warning event. */
+async function tryHandOver(
+  {
+    handOver,
+    otherwise,
+    action,
+  }: { readonly handOver: LeaderStep | null; readonly otherwise: string; readonly action: string },
+  dependencies: ActDependencies,
+  request: ActRequest,
+): Promise<void> {
+  if (handOver === null) {
+    return;
+  }
+  try {
+    await callLeader(handOver, dependencies, request);
+  } catch (error) {
+    request.signal.throwIfAborted();
+    if (!(error instanceof AdminError)) {
+      throw error;
+    }
+    dependencies.host.recordEvent(request.observation.cluster, {
+      type: "Warning",
+      reason: "LeadershipNotTransferred",
+      action,
+      message: `${otherwise}: ${error.message}`,
+    });
+  }
+}
+
 async function deletePod(
   step: Extract<Step, { kind: "deletePod" }>,
   dependencies: ActDependencies,
@@ -318,24 +352,8 @@ async function deletePod(
 ): Promise<void> {
   const { host } = dependencies;
   const { cluster } = request.observation;
-  if (step.handOver !== null) {
-    try {
-      await callLeader(step.handOver, dependencies, request);
-    } catch (error) {
-      request.signal.throwIfAborted();
-      if (!(error instanceof AdminError)) {
-        throw error;
-      }
-      recordEvents(host, cluster, [
-        {
-          type: "Warning",
-          reason: "LeadershipNotTransferred",
-          action: "DeletePod",
-          message: `${step.podName} is still the leader while its pod is replaced, and transfers leadership when it stops: ${error.message}`,
-        },
-      ]);
-    }
-  }
+  const otherwise = `${step.podName} is still the leader while its pod is replaced, and transfers leadership when it stops`;
+  await tryHandOver({ ...step, otherwise, action: "DeletePod" }, dependencies, request);
   const { ordinal, uid, evict } = step;
   await host.deletePod(cluster, { ordinal, uid, evict }, request.signal);
   // The Kubernetes event about replacing the pod is only recorded after the pod was deleted,

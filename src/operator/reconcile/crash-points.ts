@@ -7,6 +7,7 @@ const ACTING_KINDS = [
   "recordTls",
   "recordVolumeChange",
   "recordUpcomingPods",
+  "recordRollout",
   "ensure",
   "reserveBootstrap",
   "bootstrap",

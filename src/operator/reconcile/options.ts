@@ -7,6 +7,7 @@ import type { Host } from "../facts/host.ts";
 import type { RestoreHost } from "../facts/restore-host.ts";
 import type { ProtectionCheck, ProtectionQuestion } from "../facts/protection.ts";
 import type { RotationHost } from "../rotation/rotation-host.ts";
+import type { RolloutPolicy } from "../plan/rollout.ts";
 import type { LeaderWatch } from "./leader-watch.ts";
 import type { Logger } from "../../utils/logger.ts";
 
@@ -50,6 +51,8 @@ export interface ClusterReconcilerDependencies {
   readonly restores?: RestoreHost;
   /** If this is left out, clients never wait for an admission. */
   readonly admissions?: AdmissionHost;
+  /** If this is left out, a new pod template reaches all members without a canary. */
+  readonly rollouts?: RolloutPolicy;
   readonly logger: Logger;
   /** Unix time in milliseconds. */
   readonly now: () => number;

@@ -640,6 +640,7 @@ export class ReconcilePass {
       failure: memory.failure,
       transients: memory.transients,
       skipped: this.#skipped,
+      rollouts: this.#dependencies.rollouts,
       rollWaits: this.#skipped.has("deletePod") ? memory.evictionWait?.why : undefined,
       ...(name === null ? {} : { operator: { name, isDue: memory.isSignOfLifeDue(nowMs) } }),
       budgetTooLoose: memory.hostRefusals.some(({ error }) => error.budgetTooLoose),

@@ -25,6 +25,7 @@ import { otherClassVerdict, volumeChangeVerdict } from "./volume-change.ts";
 import { volumeGrowth } from "./volume-growth.ts";
 import { formatLimitedVerdict } from "./format-limited.ts";
 import { tenantRulesVerdict } from "./tenant-rules-applied.ts";
+import { rolloutVerdict } from "./rollout.ts";
 import { withOutage } from "./lasting-outage.ts";
 import { membersTooOldVerdict } from "./members-too-old.ts";
 
@@ -189,10 +190,17 @@ function upToDateVerdict(facts: ConditionFacts): VerdictOf<"UpToDate"> {
       .map(({ pod }) => pod.name)
       .join(", ");
   const bySpec = behind("spec");
+  const rollout = rolloutVerdict(observation.cluster);
+  if (rollout?.reason === "CanaryFailed") {
+    return rollout;
+  }
   if (bySpec !== "") {
     const stranding = strandingSentence(observation);
-    const held = stranding === null ? "" : `; ${stranding}`;
-    return no("RollingUpdate", `still on an older spec: ${bySpec}${held}`);
+    const clauses = [`still on an older spec: ${bySpec}`, stranding, rollout?.message];
+    return no("RollingUpdate", clauses.flatMap((clause) => clause ?? []).join("; "));
+  }
+  if (rollout?.reason === "RollingUpdate") {
+    return rollout;
   }
   const volumeChange = volumeChangeVerdict(facts);
   if (volumeChange !== null) {
@@ -204,6 +212,9 @@ function upToDateVerdict(facts: ConditionFacts): VerdictOf<"UpToDate"> {
   const growth = volumeGrowth(observation);
   if (growth !== null) {
     return no(growth.isRefused ? "VolumesNotGrowing" : "ResizingVolumes", growth.message);
+  }
+  if (rollout !== null) {
+    return rollout;
   }
   const changedByHand = workload?.changedByHand ?? null;
   if (changedByHand !== null) {

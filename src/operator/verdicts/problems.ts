@@ -4,6 +4,7 @@ import { hadDiverged } from "../crd/retention.ts";
 import { LASTING_BLOCK_REASONS } from "../crd/reasons.ts";
 import { volumeGrowth } from "./volume-growth.ts";
 import { isRestarting } from "./restarting.ts";
+import { rolloutVerdict } from "./rollout.ts";
 import { deletionSentence, overduePods } from "./silence.ts";
 import type { Verdict } from "./transients.ts";
 import { type ConditionFacts, no, unknown, yes, type VerdictOf } from "./verdict.ts";
@@ -105,6 +106,10 @@ export function stalledVerdict({
   const outage = lastingOutageSentence(facts, available);
   if (outage !== null) {
     return yes(available.status === "Unknown" ? "AdminUnreachable" : "QuorumLost", outage);
+  }
+  const rollout = rolloutVerdict(facts.observation.cluster);
+  if (rollout?.reason === "CanaryFailed") {
+    return yes(rollout.reason, rollout.message);
   }
   const growth = volumeGrowth(facts.observation);
   if (growth?.needsPerson === true) {

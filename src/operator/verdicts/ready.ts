@@ -7,6 +7,7 @@ import {
 import { activeRestore } from "../crd/restore.ts";
 import { restartReasonOf } from "../facts/ask-pod.ts";
 import { isRestarting } from "./restarting.ts";
+import { rolloutVerdict } from "./rollout.ts";
 import { deletionSentence } from "./silence.ts";
 import type { Verdict } from "./transients.ts";
 import { type ConditionFacts, no, yes, type VerdictOf } from "./verdict.ts";
@@ -47,6 +48,8 @@ export function readyVerdict(input: ReadyFacts): VerdictOf<"Ready"> {
     whyMembersAreNotReady(facts) ??
     whyNotSuspended(facts) ??
     appUserVerdict(facts.observation) ??
+    // Waiting for other clusters comes last, so that it hides no problem of this one.
+    rolloutVerdict(facts.observation.cluster) ??
     yes("MembersReady", `${voters} of ${replicas} members are ready`)
   );
 }
@@ -252,6 +255,9 @@ export function progressingVerdict(input: {
   const change = changeVerdict(facts);
   if (change !== null) {
     return change;
+  }
+  if (ready.reason === "RolloutQueued") {
+    return yes("RolloutQueued", ready.message);
   }
   return ready.status === "True"
     ? no("Reconciled", "the cluster runs as specified")

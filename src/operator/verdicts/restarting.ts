@@ -30,8 +30,13 @@ export function isRestarting(
     pod.createdAt !== null &&
     nowMs - Date.parse(pod.createdAt) < START_PATIENCE_MS &&
     pod.restarts === 0 &&
-    !/Err|BackOff|Invalid|Failed/.test(pod.problem ?? "")
+    !hasStartError(pod)
   );
+}
+
+/** Whether Kubernetes reports an error for a pod, such as an image that cannot be pulled. */
+export function hasStartError({ problem }: { readonly problem: string | null }): boolean {
+  return /Err|BackOff|Invalid|Failed/.test(problem ?? "");
 }
 
 /**

@@ -127,6 +127,7 @@ export function computeStatus(
     ...(upcomingPods === undefined ? {} : { upcomingPods }),
     ...(replacements === null ? {} : { replacements }),
     ...(move === null ? {} : { move }),
+    ...(before.rollout === undefined ? {} : { rollout: before.rollout }),
     ...(before.recovery === undefined ? {} : { recovery: before.recovery }),
     ...(before.restore === undefined ? {} : { restore: before.restore }),
     ...(before.rotation === undefined ? {} : { rotation: before.rotation }),

@@ -36,6 +36,8 @@ const AT_ONCE: ReadonlySet<string> = new Set([
   "Deleting",
   "AdmittingClients",
   "RollingUpdate",
+  "RolloutQueued",
+  "CanaryFailed",
   "MemberRestarting",
   "MovingMember",
   "AddingMember",

@@ -50,6 +50,7 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
   "Deleting",
   "AdmittingClients",
   "RollingUpdate",
+  "RolloutQueued",
   "MemberRestarting",
   "MovingMember",
   "AddingMember",
@@ -66,7 +67,7 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
  * They cause a warning event even if the condition is new.
  */
 const NEEDS_ACTION =
-  /^Certificate|^FormatLimit|^AuthModeRefused$|^AuthNotEnforced$|^KeyValueOnly$|^AnonymousClients$|^UsersWithoutRaftUser$|^TenantRuleRefused$|^UnknownTenant$|^UsersWithoutStorageLimit$|^MajorityInOneZone$|^HalfInOneZone$|^ProtectionNotEnforced$|^InvalidSchedule$|^BackupsNotSupported$|^BackupFailed$|^Overdue$|^ArchiveBehind$|^TrialRestoreFailed$|^GrowthLimitReached$|^VolumesNotGrowing$/;
+  /^CanaryFailed$|^Certificate|^FormatLimit|^AuthModeRefused$|^AuthNotEnforced$|^KeyValueOnly$|^AnonymousClients$|^UsersWithoutRaftUser$|^TenantRuleRefused$|^UnknownTenant$|^UsersWithoutStorageLimit$|^MajorityInOneZone$|^HalfInOneZone$|^ProtectionNotEnforced$|^InvalidSchedule$|^BackupsNotSupported$|^BackupFailed$|^Overdue$|^ArchiveBehind$|^TrialRestoreFailed$|^GrowthLimitReached$|^VolumesNotGrowing$/;
 
 /**
  * Returns the events that report the differences between the resource's current status and the next

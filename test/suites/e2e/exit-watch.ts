@@ -30,7 +30,8 @@ export interface Exit {
   readonly isJob: boolean;
 }
 
-export type ExpectedExit = Pick<Exit, "program" | "code"> & Partial<Pick<Exit, "containerId">>;
+export type ExpectedExit = Pick<Exit, "program" | "code"> &
+  Partial<Pick<Exit, "containerId" | "reason">>;
 
 /** Returns the exits of our programs that a pod's status records. */
 export function exitsOf(pod: Pod): readonly Exit[] {
@@ -68,12 +69,17 @@ function programOf({ metadata, spec }: Pod, container: string): Program | null {
 
 /** Whether an exit is neither one that the scenario expects nor an orderly one. */
 export function isCrash(exit: Exit, expected: readonly ExpectedExit[]): boolean {
-  const isExpected = expected.some(
-    ({ program, code, containerId = exit.containerId }) =>
-      program === exit.program && code === exit.code && containerId === exit.containerId,
+  const matches = expected.filter(
+    ({ program, code, containerId = exit.containerId, reason = exit.reason }) =>
+      program === exit.program &&
+      code === exit.code &&
+      containerId === exit.containerId &&
+      reason === exit.reason,
   );
   // Running out of memory has the exit code of SIGKILL, so an expected kill must not cover it.
-  return exit.reason === "OOMKilled" || !(isExpected || isOrderly(exit));
+  return exit.reason === "OOMKilled"
+    ? !matches.some(({ reason }) => reason !== undefined)
+    : matches.length === 0 && !isOrderly(exit);
 }
 
 function isOrderly({ program, code, reason, message, isPodDeleted, isJob }: Exit): boolean {

@@ -41,6 +41,11 @@ export const REFUSED: readonly RefusedCase[] = [
     spec: { bootstrap: { ifBackupsExist: "Restore" } },
     says: "spec.bootstrap.ifBackupsExist is Restore, which needs spec.backup",
   },
+  {
+    what: "a canary of more than an hour",
+    spec: { rollout: { canarySeconds: 3601 } },
+    says: "spec.rollout.canarySeconds",
+  },
   { what: "a name with a dot", name: "a.b", spec: {}, says: "metadata.name must start with a" },
   {
     what: "a reserved variable of auxiliary pods",

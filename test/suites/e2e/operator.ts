@@ -96,7 +96,9 @@ export class Operator {
     version = { root: this.#root, image: this.#image },
   ): Promise<string> {
     const { repository, tag } = splitImage(version.image);
+    // The scenarios that test a canary set its time in their clusters. Released charts have none.
     const settings = Object.entries({
+      ...(version.root === this.#root && { canarySeconds: "0" }),
       "image.repository": repository,
       "image.tag": tag,
       ...values,

@@ -70,6 +70,11 @@ import { RESTORED_CLAIMS } from "./scenarios/restored-claims.ts";
 import { COPIED_UNDER_ANOTHER_NAME, VOLUMES_SET_BACK } from "./scenarios/restored-volumes.ts";
 import { RETENTION } from "./scenarios/retention.ts";
 import { RETURNING_MEMBERS } from "./scenarios/returning-members.ts";
+import {
+  BAD_IMAGE_FOR_ALL,
+  BAD_TEMPLATES,
+  OPERATOR_CRASHES_ROLLOUT,
+} from "./scenarios/rollouts.ts";
 import { S3_BACKUPS } from "./scenarios/s3-backups.ts";
 import { SAMPLE } from "./scenarios/sample.ts";
 import { SCALING_AFTER_DELETION } from "./scenarios/scaling-after-deletion.ts";
@@ -158,6 +163,7 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
   ],
   zones: [...ZONE_SCENARIOS, RESTART_WITHOUT_A_ZONE, ...OTHER_REPLACEMENTS],
   trouble: RANDOM_TROUBLE,
+  rollouts: [BAD_TEMPLATES, OPERATOR_CRASHES_ROLLOUT, BAD_IMAGE_FOR_ALL],
   access: [
     TLS,
     USERS,

@@ -84,6 +84,7 @@ const DESTINATION = {
 const SPEC: DeepRequired<RaftClusterSpec> = {
   replicas: 1,
   image: "x",
+  rollout: { canarySeconds: 1 },
   imagePullPolicy: "Always",
   imagePullSecrets: [{ name: "x" }],
   storage: {
@@ -254,6 +255,18 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
   readyReplicas: 1,
   selector: "a=b",
   image: "x",
+  rollout: {
+    phase: "Canary",
+    templateHash: "x",
+    image: "x",
+    since: "2026-01-01T00:00:00Z",
+    message: "x",
+    tlsHash: "x",
+    admittedUntil: "2026-01-01T00:00:00Z",
+    testsImage: true,
+    canary: { podName: "x", podUID: "x", transfers: 1, leads: true, since: "2026-01-01T00:00:00Z" },
+    proven: { templateHash: "x", image: "x", hasCertificates: true, fields: "{}" },
+  },
   nodeImages: { repository: "x", architectures: ["amd64"] },
   clusterID: "x",
   bootstrap: {

@@ -60,6 +60,8 @@ async function startOperator(
       lease: { namespace: "raft-operator", name: "raft-operator" },
       listenHttp: { host: "127.0.0.1", port },
       metricsAuthentication: false,
+      canarySeconds: 120,
+      rolloutsMax: 20,
       workers: 2,
       adminDial: "podName",
       resyncMs: 300_000,

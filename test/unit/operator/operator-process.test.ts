@@ -36,6 +36,8 @@ function startOperator(
       lease: { namespace: "default", name: "raft-operator" },
       listenHttp: { host: "127.0.0.1", port: 0 },
       metricsAuthentication: false,
+      canarySeconds: 120,
+      rolloutsMax: 20,
       workers: 2,
       adminDial: "podName",
       resyncMs: 300_000,
@@ -88,7 +90,7 @@ describe("operator process", () => {
 
     await operator.stop();
     expect(holder(server)).toBe("");
-    expect(server.watchCount).toBe(0);
+    await eventually(() => expect(server.watchCount).toBe(0));
     expect(statefulSets).toBeDefined();
     await server.stop();
   });

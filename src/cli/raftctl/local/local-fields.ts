@@ -79,6 +79,7 @@ export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ["spec.auth.namespaceSelector", ALL_ADMITTED],
   ["spec.auth.maxRetained", ALL_ADMITTED],
   ["spec.membership.runAbandonedMembers", noted("its abandoned members always run")],
+  ["spec.rollout", noted("its members get a change without a canary")],
   ["spec.deletionProtection", noted("local delete is not refused, but keeps the volumes")],
   ["spec.backup", noted("use raftctl snapshot save or raftctl archive for its backups")],
   [

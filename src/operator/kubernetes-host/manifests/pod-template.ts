@@ -22,7 +22,8 @@ import {
 } from "../../crd/names.ts";
 import { nodeArguments, specArguments, STOP_DELAY_SECONDS } from "../../crd/node-arguments.ts";
 import { hashOf } from "../../crd/template-hash.ts";
-import { templateInput } from "./template-input.ts";
+import { withSpecInForce } from "../../crd/rollout.ts";
+import { templateInput } from "../../crd/template-input.ts";
 import type {
   Affinity,
   Container,
@@ -63,9 +64,11 @@ export interface PodTemplate {
 /**
  * The template of all pods of the cluster. It depends only on the spec's pod fields and the image,
  * not on `replicas`, the members, the ordinal or the operator's version. So neither scaling nor an
- * upgrade of the operator restarts a member.
+ * upgrade of the operator restarts a member. While a rollout waits or has been taken back, the
+ * proven fields take the place of the spec's.
  */
-export function buildPodTemplate(cluster: RaftCluster, image: string): PodTemplate {
+export function buildPodTemplate(resource: RaftCluster, image: string): PodTemplate {
+  const cluster = withSpecInForce(resource);
   const { name } = cluster.metadata;
   const { spec } = cluster;
   const given = spec.podTemplate?.metadata;

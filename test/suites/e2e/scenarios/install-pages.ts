@@ -1,6 +1,13 @@
 import { onlyBlockWith, readCommands } from "../../../support/manual.ts";
 import { createBackup } from "../backups.ts";
-import { type ClusterRef, expectValue, put, raftCluster, waitReady } from "../clients.ts";
+import {
+  type ClusterRef,
+  expectValue,
+  patchSpec,
+  put,
+  raftCluster,
+  waitReady,
+} from "../clients.ts";
 import { type KubernetesObject, waitFor } from "../kubernetes.ts";
 import { PAGES } from "../manual-pages.ts";
 import {
@@ -85,6 +92,7 @@ async function followPages(context: ScenarioContext, folder: string): Promise<vo
     await follow("usePlugin");
   });
   await step(UPGRADE_PAGE, async () => {
+    await patchSpec(context, demo, { rollout: { canarySeconds: 1 } });
     const printed = await run(commandsOf(context, UPGRADE_PAGE, namespace).join(""));
     check(/ demo +\S+ +\d+$/m.test(printed), `no disk format is listed: ${printed}`);
     await run("kubectl get raft demo -o yaml | grep WithinFormatLimit");

@@ -247,7 +247,7 @@ function jump(scene: Scene): Promise<void> {
   });
 }
 
-/** After a direct jump, the pods of backups have the new image, and read from the old members. */
+/** After a direct jump, the pods of backups keep the old image, which is the proven one. */
 function keepBackingUp(scene: Scene): Promise<void> {
   const { context, cluster, destination } = scene;
   return context.step("both kinds of backups go on", async () => {

@@ -4,7 +4,7 @@ import { zonalCluster } from "../placement.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { secondsSince } from "../suite.ts";
 import { startAdmission } from "../trouble/admission.ts";
-import { CONTROL_MACHINE } from "../trouble/events.ts";
+import { CANARY_SECONDS, CONTROL_MACHINE } from "../trouble/events.ts";
 import {
   chosenRuns,
   describeRound,
@@ -41,7 +41,8 @@ function troubleScenario(name: string, run: Run): Scenario {
       await operator.helm(STEADY_OPERATOR);
       try {
         await using _admission = run.hasWebhook ? await startAdmission(stage) : null;
-        await kubernetes.apply(zonalCluster(context, cluster, { replicas: run.replicas }));
+        const spec = { replicas: run.replicas, rollout: { canarySeconds: CANARY_SECONDS } };
+        await kubernetes.apply(zonalCluster(context, cluster, spec));
         await waitReady(context, cluster, 360_000);
         const login = await loginOf(context, cluster);
         const world = await readWorld(kubernetes, cluster);

@@ -8,6 +8,7 @@ import {
   selectorText,
 } from "../../../../src/operator/crd/names.ts";
 import { REPLACE_MEMBER } from "../../../../src/operator/crd/replace-request.ts";
+import { hasFailed, ROLLOUT_NOW } from "../../../../src/operator/crd/rollout.ts";
 import { assertNever } from "../../../../src/utils/assert.ts";
 import { type ClusterRef, patchSpec, scale } from "../clients.ts";
 import { killedOnDispose } from "../command.ts";
@@ -32,6 +33,13 @@ import {
 export const CONTROL_MACHINE = "node0";
 const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute";
 const WAIT_MS = 180_000;
+/** A canary cannot pass with the bad template, which ends every process within this time. */
+export const CANARY_SECONDS = 10;
+const CRASH_CODE = 3;
+export const BAD_VARIABLE = {
+  name: "NODE_OPTIONS",
+  value: `--import=data:text/javascript,setTimeout(process.exit,8000,${CRASH_CODE}).unref()`,
+} as const;
 
 /** What the events of a round have done. */
 export interface Trouble {
@@ -95,6 +103,8 @@ export async function beginEvent(stage: Stage, event: TroubleEvent, scene: Scene
       const annotations = { changed: crypto.randomUUID() };
       return await patchSpec(stage, cluster, { podTemplate: { metadata: { annotations } } });
     }
+    case "badTemplate":
+      return await rollOutBadTemplate(stage, event.untilHeld, scene);
     case "replace": {
       const { before } = trouble;
       const request = `${before.cluster.status?.clusterID}/${nodeIdAt(before, event.ordinal)}`;
@@ -231,6 +241,38 @@ async function deleteClaim(
       await deletePods(stage, [ordinal]);
     }
   });
+}
+
+async function rollOutBadTemplate(
+  stage: Stage,
+  untilHeld: boolean,
+  { trouble, atEnd }: Scene,
+): Promise<void> {
+  stage.exits.expect({ program: "member", code: CRASH_CODE });
+  await patchSpec(stage, stage.cluster, { env: [BAD_VARIABLE] });
+  atEnd(() => patchSpec(stage, stage.cluster, { env: null }));
+  // After another event, the change may be a repair, or no pod may be free to get it.
+  if (untilHeld && trouble.events.length === 1) {
+    await waitFor("the bad template to be taken back", WAIT_MS, async () => {
+      const { cluster } = await readWorld(stage.kubernetes, stage.cluster);
+      return cluster.status?.rollout?.phase === "TakenBack" || null;
+    });
+  }
+}
+
+/** Continues a good rollout that the trouble has made fail, as its owner would. */
+export async function continueRollout(
+  stage: Stage,
+  world: World,
+  { events }: Trouble,
+): Promise<void> {
+  const { metadata, status } = world.cluster;
+  const mayFail = events.some(({ kind }) => kind === "killPods" || kind === "quota");
+  const isCurrent = status?.observedGeneration === metadata.generation;
+  if (mayFail && isCurrent && hasFailed(status.rollout ?? {})) {
+    const request = `${ROLLOUT_NOW}=${metadata.generation}`;
+    await kubectl(stage, ["annotate", "raft", metadata.name, "--overwrite", request]);
+  }
 }
 
 async function loseSecrets(stage: Stage, { trouble, atEnd }: Scene): Promise<void> {

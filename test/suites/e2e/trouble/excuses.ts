@@ -2,15 +2,16 @@
  * Every excuse that the checks accept.
  *
  * Nothing excuses a lost write. While the trouble lasts, `EXCUSES` says why a voter need not serve,
- * and `hasAbleMajority` says when writes may stop. After the trouble, two things are accepted:
+ * and `hasAbleMajority` says when writes may stop. After the trouble, three things are accepted:
  *
  * - A deleted claim stays until its pod restarts. The operator leaves that pod alone, so that the
  *   owner can still rescue the volume, and the event therefore ends by deleting the pod.
+ * - A good template fails if its canary is killed or refused. It is then annotated to continue.
  * - The members may be spread poorly, because scaling in goes by ordinals and volumes cannot move.
  */
 import type { MemberStatus } from "../../../../src/operator/crd/api-types.ts";
 import type { Pod } from "../../../../src/operator/kube-runtime/kube-types.ts";
-import type { Trouble } from "./events.ts";
+import { BAD_VARIABLE, type Trouble } from "./events.ts";
 import { has } from "./plan.ts";
 import {
   containerOf,
@@ -45,6 +46,13 @@ const EXCUSES: readonly { readonly reason: string; readonly applies: (facts: Cas
           (event) =>
             event.kind === "deleteClaim" && nodeIdAt(before, event.ordinal) === member.nodeID,
         ),
+    },
+    {
+      reason: "it has the bad template",
+      applies: ({ pod }) =>
+        pod?.spec?.containers.some(({ env }) =>
+          env?.some(({ name }) => name === BAD_VARIABLE.name),
+        ) === true,
     },
     {
       reason: "its Kubernetes node is disconnected",

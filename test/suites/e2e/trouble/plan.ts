@@ -12,6 +12,8 @@ export type TroubleEvent =
   | { readonly kind: "scale"; readonly replicas: number }
   /** The other members are cut off from the operator, and the request names none of them. */
   | { readonly kind: "askForRecovery"; readonly ordinal: number }
+  /** With `untilHeld`, the next event waits until the operator has taken the template back. */
+  | { readonly kind: "badTemplate"; readonly untilHeld: boolean }
   | { readonly kind: "deleteSecrets" }
   | { readonly kind: "stopDns" | "stopOperator" | "stopApiServer" | "changeTemplate" };
 
@@ -62,6 +64,7 @@ function drawEvent(random: Random, replicas: number): TroubleEvent {
     [2, { kind: "stopApiServer" }],
     [2, { kind: "scale", replicas: replicas === 3 ? 5 : 3 }],
     [2, { kind: "changeTemplate" }],
+    [3, { kind: "badTemplate", untilHeld: random.chance(50) }],
     [2, { kind: "replace", ordinal }],
     [2, { kind: "deleteClaim", ordinal, withPod: random.chance(50) }],
     [2, { kind: "quota", resource: random.pick(["pods", "persistentvolumeclaims"] as const) }],

@@ -5,7 +5,16 @@ import { poll } from "../../../support/poll.ts";
 import type { SecretTexts } from "../../../support/secret-client.ts";
 import { whyNotConverged } from "./convergence.ts";
 import { DirectWriter } from "./direct-writer.ts";
-import { beginEvent, type End, noTrouble, type Stage, type Trouble } from "./events.ts";
+import { check } from "../scenario.ts";
+import {
+  BAD_VARIABLE,
+  beginEvent,
+  continueRollout,
+  type End,
+  noTrouble,
+  type Stage,
+  type Trouble,
+} from "./events.ts";
 import { excuseOf, hasAbleMajority, settledVoters } from "./excuses.ts";
 import { has, type Round } from "./plan.ts";
 import {
@@ -57,10 +66,10 @@ export class TroubledCluster implements AsyncDisposable {
 
   async untilHealthy(trouble = noTrouble(this.#world)): Promise<void> {
     const sinceMs = Date.now();
-    await this.#until(
-      "the cluster becomes what its spec says",
-      () => whyNotConverged(this.#world, trouble) ?? this.#whyNoWrites(sinceMs),
-    );
+    await this.#until("the cluster becomes what its spec says", async () => {
+      await continueRollout(this.#stage, this.#world, trouble);
+      return whyNotConverged(this.#world, trouble) ?? this.#whyNoWrites(sinceMs);
+    });
     await this.#writer.checkNothingLost();
   }
 
@@ -147,11 +156,11 @@ export class TroubledCluster implements AsyncDisposable {
       : null;
   }
 
-  async #until(what: string, whyNot: () => string | null): Promise<void> {
+  async #until(what: string, whyNot: () => string | null | Promise<string | null>): Promise<void> {
     let reason: string | null = null;
     const isThere = async (): Promise<boolean> => {
       await this.#look();
-      reason = whyNot();
+      reason = await whyNot();
       return reason === null;
     };
     await poll(what, isThere, {
@@ -167,6 +176,8 @@ export class TroubledCluster implements AsyncDisposable {
       this.#world = await readWorld(kubernetes, cluster);
     }
     exits.check();
+    const proven = this.#world.cluster.status?.rollout?.proven?.fields ?? "";
+    check(!proven.includes(BAD_VARIABLE.name), "the bad template counts as proven");
   }
 
   async #keepLogs(): Promise<void> {

@@ -249,6 +249,9 @@ describe("a continuous backup", () => {
 
     change({ image: "node:next" });
     await look();
+    expect(JSON.stringify(deployment())).not.toContain("node:next");
+    server.change("raftclusters", "demo", { status: { image: "node:next" } }, "status");
+    await look();
 
     expect(JSON.stringify(deployment())).toContain("node:next");
     expect(unavailableMax(deployment())).toBe(0);

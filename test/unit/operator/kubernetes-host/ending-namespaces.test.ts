@@ -78,6 +78,8 @@ function startOperator(
       lease: { namespace: options.leaseNamespace, name: "raft-operator" },
       listenHttp: { host: "127.0.0.1", port: 0 },
       metricsAuthentication: false,
+      canarySeconds: 120,
+      rolloutsMax: 20,
       workers: 2,
       adminDial: "podName",
       resyncMs: 300_000,

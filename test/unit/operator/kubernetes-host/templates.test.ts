@@ -2,6 +2,7 @@ import { restoreSnapshot } from "../../../../src/operator/backup/restore-snapsho
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { RaftClusterSpec, RaftClusterStatus } from "../../../../src/operator/crd/api-types.ts";
+import { askedSettings, asProven } from "../../../../src/operator/crd/rollout.ts";
 import type { HostObservation } from "../../../../src/operator/facts/host.ts";
 import { KubernetesHost } from "../../../../src/operator/kubernetes-host/kubernetes-host.ts";
 import type { StatefulSetManifest } from "../../../../src/operator/kubernetes-host/manifests/stateful-set.ts";
@@ -221,4 +222,26 @@ describe("a cluster that the first release made", () => {
 
     expect(await released.rolled()).toEqual([0, 1, 2]);
   });
+});
+
+it("gives the StatefulSet the proven template while a rollout is taken back", async () => {
+  await using released = await ReleasedCluster.start("full", "0.7.0");
+  const { server } = released.api;
+  const template = (): unknown =>
+    valueAt(server.get("statefulsets", "demo"), "spec", "template", "spec", "containers");
+  const recorded = async () => asProven(askedSettings((await released.observe()).cluster)!);
+  await released.ensure();
+  const [before, proven] = [template(), await recorded()];
+  released.change({ env: [{ name: "A", value: "b" }], podTemplate: null, logLevel: "error" });
+  await released.ensure();
+  expect(await released.rolled()).toEqual([0, 1, 2]);
+
+  const { templateHash } = await recorded();
+  const rollout = { phase: "TakenBack", templateHash, proven: { ...proven } };
+  server.change("raftclusters", "demo", { status: { rollout } }, "status");
+  expect((await released.observe()).workload?.upToDate).toBe(false);
+  await released.ensure();
+
+  expect(template()).toEqual(before);
+  expect(await released.rolled()).toEqual([]);
 });

@@ -11,7 +11,7 @@ import {
 } from "../../../../../src/operator/crd/names.ts";
 import { buildClientService } from "../../../../../src/operator/kubernetes-host/manifests/services.ts";
 import { buildPodTemplate } from "../../../../../src/operator/kubernetes-host/manifests/pod-template.ts";
-import { templateInput } from "../../../../../src/operator/kubernetes-host/manifests/template-input.ts";
+import { templateInput } from "../../../../../src/operator/crd/template-input.ts";
 import { buildTokenSecret } from "../../../../../src/operator/kubernetes-host/manifests/token-secret.ts";
 import { MINIMAL_SPEC, sampleCluster } from "../../crd/sample-cluster.ts";
 

@@ -1,17 +1,48 @@
 import { isDeepStrictEqual } from "node:util";
-import { RESOURCE_SCHEMA } from "../../../gen/raftcluster.js";
-import type { Schema } from "../../../gen/raftcluster.js";
-import type { RaftClusterSpec } from "../../crd/api-types.ts";
-import { valueAt } from "../../../utils/json.ts";
-import { isJsonObject, withDefaults } from "../../crd/schema.ts";
-import type { JsonObject } from "../../crd/schema.ts";
-import { hashOf } from "../../crd/template-hash.ts";
+import { RESOURCE_SCHEMA } from "../../gen/raftcluster.js";
+import type { Schema } from "../../gen/raftcluster.js";
+import type { RaftClusterSpec } from "./api-types.ts";
+import { valueAt } from "../../utils/json.ts";
+import { isJsonObject, withDefaults } from "./schema.ts";
+import type { JsonObject } from "./schema.ts";
+import { hashOf } from "./template-hash.ts";
 
 /**
- * Returns the part of the spec that the pod template is built from. Each pod carries a hash of it,
- * so that the operator can tell whether a template differs because the user changed the spec or
- * only because a newer operator has other defaults. Add every new spec field that the template
- * depends on here, whatever its default is.
+ * The spec's fields that the pod template is built from, beside the image and the advertised
+ * address. Add every new field that the template depends on here, whatever its default is.
+ */
+const POD_FIELDS = [
+  "imagePullPolicy",
+  "imagePullSecrets",
+  "resources",
+  "podTemplate",
+  "raft",
+  "terminationGracePeriodSeconds",
+  "logLevel",
+  "connectionsMax",
+  "options",
+  "env",
+] as const satisfies readonly (keyof RaftClusterSpec)[];
+
+/** Returns the part of a spec that the pod template is built from, without the image. */
+export function podFieldsOf(spec: RaftClusterSpec): Partial<RaftClusterSpec> {
+  const advertisedAddress = spec.clientService?.advertisedAddress;
+  return {
+    ...Object.fromEntries(POD_FIELDS.map((field) => [field, spec[field]])),
+    ...(advertisedAddress === undefined ? {} : { clientService: { advertisedAddress } }),
+  };
+}
+
+/** Returns a spec from which the same pod template is built as from `other`. */
+export function withPodFields(spec: RaftClusterSpec, other: RaftClusterSpec): RaftClusterSpec {
+  const { clientService: _replaced, ...rest } = spec;
+  return { ...rest, ...podFieldsOf(other) };
+}
+
+/**
+ * Returns what the pod template is built from. Each pod carries a hash of it, so that the operator
+ * can tell whether a template differs because the user changed the spec or only because a newer
+ * operator has other defaults.
  */
 export function templateInput(
   spec: RaftClusterSpec,
@@ -21,19 +52,8 @@ export function templateInput(
     definition = RESOURCE_SCHEMA,
   }: { readonly hasCertificates?: boolean; readonly definition?: Schema } = {},
 ): JsonObject {
-  const input = {
-    imagePullPolicy: spec.imagePullPolicy,
-    imagePullSecrets: spec.imagePullSecrets,
-    resources: spec.resources,
-    podTemplate: spec.podTemplate,
-    raft: spec.raft,
-    terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds,
-    logLevel: spec.logLevel,
-    connectionsMax: spec.connectionsMax,
-    options: spec.options,
-    env: spec.env,
-    advertisedAddress: spec.clientService?.advertisedAddress,
-  };
+  const { clientService, ...fields } = podFieldsOf(spec);
+  const input = { ...fields, advertisedAddress: clientService?.advertisedAddress };
   return {
     image,
     ...(hasCertificates ? { hasCertificates } : {}),
@@ -46,10 +66,21 @@ export function templateInput(
  * lists and mappings make no difference: they may remain after a field was set and removed again.
  */
 export function isHashOfInput(hash: string | null, input: JsonObject): boolean {
-  return (
-    hash === hashOf(input) || spellings(withoutEmpty(input)).some((one) => hashOf(one) === hash)
-  );
+  const exact = hashOf(input);
+  if (hash === exact) {
+    return true;
+  }
+  const hashes = equivalentHashes.get(exact) ?? spellings(withoutEmpty(input)).map(hashOf);
+  if (equivalentHashes.size >= CACHED_INPUTS_MAX) {
+    equivalentHashes.clear();
+  }
+  equivalentHashes.set(exact, hashes);
+  return hash !== null && hashes.includes(hash);
 }
+
+/** Hashing all spellings takes two milliseconds, and a rollout compares every pod in each round. */
+const equivalentHashes = new Map<string, readonly string[]>();
+const CACHED_INPUTS_MAX = 128;
 
 /**
  * The spec fields of the first release. They count toward the hash that detects changes of a pod's
