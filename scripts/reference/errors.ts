@@ -95,6 +95,13 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       retry: "After space has been freed.",
     },
     {
+      text: "no more of this member's memory for clients is left…",
+      code: "RESOURCE_EXHAUSTED",
+      meaning:
+        "The member's [memory for clients](../reference/limits.md#memory-for-clients), or the user's share of it, is used up. A new stream fails with `UNAVAILABLE` instead.",
+      retry: "Yes, with backoff, or at another member.",
+    },
+    {
       text: "the requests of all clients take more than … bytes: try again later",
       code: "RESOURCE_EXHAUSTED",
       meaning: "The member's memory for requests is used up.",
@@ -241,7 +248,7 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       text: "etcdserver: too many watches for the memory of this node",
       code: "cancel_reason",
       meaning:
-        "The member has no memory left for this user's watches. The text continues with advice. If there is not even room to open the watch stream, the stream fails with `UNAVAILABLE` instead.",
+        "The member has no memory left for this user's watches. The text continues with advice.",
       retry: "Later, or at another member.",
     },
     {

@@ -21,6 +21,15 @@ export const PATIENCE_MS = 1000;
 /** A waiter may fail up to this long after its deadline. */
 const DEADLINE_STEP_MS = 20;
 
+/** Returns how much more a user or the guests may hold before they reach their share. */
+export function roomInShare(
+  party: Party,
+  { held, free, capacity }: Readonly<Record<"held" | "free" | "capacity", number>>,
+): number {
+  const room = (TIMES_FREE * free - held) / (TIMES_FREE + 1);
+  return party.kind === "guests" ? Math.min(room, capacity * GUESTS_SHARE - held) : room;
+}
+
 export interface FairBudgetOptions {
   /** The resource as errors, logs and metrics name it, such as "memory for lists". */
   readonly name: string;
@@ -129,9 +138,7 @@ export class FairBudget {
     if (!isLimited(party)) {
       return free;
     }
-    const held = this.heldBy(party);
-    const room = (TIMES_FREE * free - held) / (TIMES_FREE + 1);
-    return party.kind === "guests" ? Math.min(room, capacity * GUESTS_SHARE - held) : room;
+    return roomInShare(party, { held: this.heldBy(party), free, capacity });
   }
 
   /** Counts an amount that is already in use. This never waits, and may exceed the capacity. */

@@ -8,6 +8,8 @@ import { IterationAllowance } from "../utils/iteration-allowance.ts";
 import type { Logger } from "../utils/logger.ts";
 import { consume } from "../utils/relay.ts";
 import type { CallMetrics, MessageTraffic, MethodCalls } from "./call-metrics.ts";
+import type { CallCharge, ClientMemory } from "./client-memory.ts";
+import { type CallPrice, CLIENT_PRICES, priceOfMethod } from "./client-prices.ts";
 import type { CallerConnection } from "./connection-shares.ts";
 import { parseTimeout } from "./grpc-wire.ts";
 import { HeaderBlock } from "./http2/hpack-encoder.ts";
@@ -74,6 +76,7 @@ export interface CallServerDependencies {
   readonly unread: UnreadLimit;
   /** Lets the port share its memory among users. It is missing on a port without users. */
   readonly fairness: FairBudgetDependencies | undefined;
+  readonly clients?: ClientMemory | undefined;
   /**
    * Serves requests that are not gRPC and whose path is not that of a gRPC method. Without this
    * callback, such requests fail.
@@ -89,6 +92,7 @@ export interface CallServerDependencies {
 interface ServedMethod {
   readonly path: string;
   readonly calls: MethodCalls;
+  readonly price: CallPrice;
   /**
    * True if a graceful stop of the server waits until the running calls of this gRPC method have
    * been answered.
@@ -126,6 +130,8 @@ export interface IncomingRequest extends ConnectionLoad {
    * Called once the service has checked a call's headers, such as its token, and accepted the call.
    */
   readonly onAdmitted?: () => void;
+  /** True for the call that an HTTP request has become, which pays for that request too. */
+  readonly isFromHttp?: boolean;
 }
 
 /**
@@ -153,9 +159,12 @@ export class CallServer {
     this.#dependencies = dependencies;
     const { requestsBytesMax, messageBytesMax } = options;
     const bytesMax = Math.max(requestsBytesMax, MESSAGES_MIN * messageBytesMax);
-    const { fairness } = dependencies;
+    const { fairness, clients } = dependencies;
     const memory = (name: string): RequestMemory =>
-      new RequestMemory({ bytesMax }, fairness === undefined ? undefined : { name, fairness });
+      new RequestMemory(
+        { bytesMax },
+        fairness === undefined ? undefined : { name, fairness, clients },
+      );
     this.#requestMemory = memory("memory for requests");
     this.#streamMemory = memory("memory for streams");
     this.#traffic = dependencies.metrics.trafficOf(options.port);
@@ -184,8 +193,10 @@ export class CallServer {
       for (const method of methods) {
         const shape = method.kind === "unary" ? "unary" : (method.shape ?? "bidi_stream");
         const mayPause = shape === "bidi_stream" || (method.kind === "stream" && method.mayPause);
+        const path = `/${name}/${method.name}`;
         const served: ServedMethod = {
-          path: `/${name}/${method.name}`,
+          path,
+          price: priceOfMethod(path, method.kind),
           calls: this.#dependencies.metrics.methodCalls({
             port: this.#options.port,
             service: name,
@@ -223,7 +234,7 @@ export class CallServer {
     if (headers.get("content-type")?.startsWith("application/grpc") !== true) {
       const { onOther } = this.#dependencies;
       if (onOther === undefined || this.#routes.has(headers.path)) {
-        stream.listen(new NotGrpcRequest(stream));
+        this.#refuseNotGrpc(stream);
       } else if (request.answersQueuedBytes > CONNECTION_ANSWERS_BYTES_MAX) {
         stream.reset(ERROR_CODE.ENHANCE_YOUR_CALM);
         stream.release();
@@ -256,6 +267,21 @@ export class CallServer {
     }
   }
 
+  /** The client decides how long it takes to send such a request, so it counts as a stream. */
+  #refuseNotGrpc(stream: ResponseStream): void {
+    try {
+      const charge = this.#requestMemory.admit("stream", CLIENT_PRICES.call);
+      charge?.keepWithoutUser();
+      stream.listen(new NotGrpcRequest(stream, charge));
+    } catch (error) {
+      if (!(error instanceof RpcError)) {
+        throw error;
+      }
+      stream.reset(ERROR_CODE.REFUSED_STREAM);
+      stream.release();
+    }
+  }
+
   /** @throws RpcError if the request cannot be accepted. */
   #openCall(stream: ResponseStream, request: IncomingRequest): void {
     const { headers, answersQueuedBytes, unfinishedCount } = request;
@@ -281,6 +307,34 @@ export class CallServer {
         `the node still works on ${unfinishedCount} cancelled calls of the connection, at most ${unfinishedMax} allowed: try again later`,
       );
     }
+    const httpBytes = request.isFromHttp === true ? CLIENT_PRICES.httpRequest : 0;
+    const { kind, bytes } = route.price;
+    const charge = this.#requestMemory.admit(kind, bytes + httpBytes + headers.bytes);
+    try {
+      // The health and reflection services never ask who their caller is.
+      if (kind !== "call" && !route.isCounted) {
+        charge?.keepWithoutUser();
+      }
+      this.#startCall(stream, request, { route, charge, timeoutMs });
+    } catch (error) {
+      charge?.release();
+      throw error;
+    }
+  }
+
+  /** @throws RpcError if there is no memory for the request. */
+  #startCall(
+    stream: ResponseStream,
+    request: IncomingRequest,
+    admitted: {
+      readonly route: Route;
+      readonly charge: CallCharge | null;
+      readonly timeoutMs: number;
+    },
+  ): void {
+    const { route, charge, timeoutMs } = admitted;
+    const { headers } = request;
+    const { path } = headers;
     const now = this.#dependencies.clock.now();
     // A stream stays open as long as its client wants, so the server's request timeout applies to
     // each request on it, not to the whole stream.
@@ -301,6 +355,7 @@ export class CallServer {
       stopping,
       traffic: this.#traffic,
       memory: isUnary ? this.#requestMemory : this.#streamMemory,
+      charge,
       inflateQueue: this.#inflateQueue,
       unread,
       identity: request.identity ?? null,
@@ -461,8 +516,10 @@ export class CallServer {
 /** A request that is not gRPC: it is read to its end and refused. */
 class NotGrpcRequest implements Http2StreamListener {
   readonly #stream: ResponseStream;
+  readonly #charge: CallCharge | null;
 
-  constructor(stream: ResponseStream) {
+  constructor(stream: ResponseStream, charge: CallCharge | null) {
+    this.#charge = charge;
     this.#stream = stream;
   }
 
@@ -481,6 +538,7 @@ class NotGrpcRequest implements Http2StreamListener {
   }
 
   closed(): void {
+    this.#charge?.release();
     this.#stream.release();
   }
 

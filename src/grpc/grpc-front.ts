@@ -7,6 +7,8 @@ import { listen } from "../utils/listen.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { CallMetrics } from "./call-metrics.ts";
 import { CallServer, type IncomingRequest } from "./call-server.ts";
+import type { CallCharge, ClientMemory, ConnectionCharge } from "./client-memory.ts";
+import { CLIENT_PRICES } from "./client-prices.ts";
 import {
   type CallerConnection,
   ConnectionShares,
@@ -102,6 +104,8 @@ export interface GrpcFrontDependencies {
   readonly entrance?: Entrance;
   /** Shares connections and memory among users. It is missing on a port without users. */
   readonly sharing?: ConnectionSharesDependencies;
+  /** Pays for all that is open on the port. It is missing on the ports for the cluster itself. */
+  readonly clients?: ClientMemory;
   /** Says which client certificates are revoked. It is missing on a port without users. */
   readonly revocations?: Revocations;
   readonly retiredTokens?: RetiredTokens;
@@ -125,6 +129,7 @@ interface Connection {
 /** An accepted connection, whatever protocol it turns out to use. */
 interface Client {
   readonly connection: CallerConnection & { secured?(): void };
+  readonly charge: ConnectionCharge | undefined;
   /** Set once the connection is known to use HTTP/2. */
   http2: Http2Connection | null;
 }
@@ -260,13 +265,7 @@ export class GrpcFront {
     this.#unproven = services.some(({ admit }) => admit === undefined)
       ? null
       : new UnprovenConnections(options, { onClosed: () => this.#countRefused() });
-    this.#listener = createServer({ noDelay: true }, (socket) =>
-      this.#accept(socket, {
-        client: this.#clientOf(socket),
-        onAdmitted: this.#unproven?.add(socket),
-        identity: null,
-      }),
-    );
+    this.#listener = createServer({ noDelay: true }, (socket) => this.#admit(socket));
     limitConnections(this.#listener, options, dependencies);
     this.#listener.on("drop", () => this.#countRefused());
   }
@@ -335,15 +334,36 @@ export class GrpcFront {
     this.#timers.clear();
   }
 
-  #clientOf(socket: Socket): Client {
+  #admit(socket: Socket): void {
+    const charge = this.#dependencies.clients?.openConnection();
+    if (charge === null) {
+      this.#turnAway(socket);
+      return;
+    }
+    this.#accept(socket, {
+      client: this.#clientOf(socket, charge),
+      onAdmitted: this.#unproven?.add(socket),
+      identity: null,
+    });
+  }
+
+  #turnAway(socket: Socket): void {
+    this.#countRefused();
+    socket.destroy();
+  }
+
+  #clientOf(socket: Socket, charge: ConnectionCharge | undefined): Client {
+    if (charge !== undefined) {
+      socket.on("close", charge.release);
+    }
     if (this.#shares === null) {
-      return { connection: unsharedConnection(), http2: null };
+      return { connection: unsharedConnection(), charge, http2: null };
     }
     const connection = this.#shares.open((sentence) => {
       this.#countRefused();
       this.#dismiss(socket, client, sentence);
     });
-    const client: Client = { connection, http2: null };
+    const client: Client = { connection, charge, http2: null };
     socket.once("close", () => connection.closed());
     return client;
   }
@@ -426,6 +446,10 @@ export class GrpcFront {
     const firstBytes = awaitFirstBytes(socket, (protocol) => {
       if (protocol === "tls" && entrance !== undefined) {
         wait.onDrain = (): void => void socket.destroy();
+        if (client.charge?.secure() === false) {
+          this.#turnAway(socket);
+          return;
+        }
         entrance.admitTls(socket, (secured, proved) => {
           wait.end();
           client.connection.secured?.();
@@ -449,10 +473,7 @@ export class GrpcFront {
 
   /** Tracks a connection until a server takes it over, and closes it if that takes too long. */
   #awaitServer(socket: Socket, deadlineMs: number): UnservedConnection {
-    const timer = this.#timers.add(deadlineMs, () => {
-      this.#countRefused();
-      socket.destroy();
-    });
+    const timer = this.#timers.add(deadlineMs, () => this.#turnAway(socket));
     const closed = (): void => {
       wait.end();
       this.#settleDrain();
@@ -493,16 +514,21 @@ export class GrpcFront {
   /** Passes a request that is not gRPC to the port's HTTP service. */
   async #serveHttp(exchange: HttpExchange, load: Omit<IncomingRequest, "headers">): Promise<void> {
     const { http, logger } = this.#dependencies;
+    const { charge, refusal } = this.#chargeHttp();
+    const release = (): void => charge?.release();
+    exchange.onClosed(release);
     try {
       await http?.(exchange, {
+        refusal,
         identity: load.identity ?? null,
         messageBytesMax: this.#calls.messageBytesMax,
         requestMemory: this.#calls.requestMemory,
         messageAllowance: this.#calls.messageAllowance,
         open: (options) => {
+          release();
           const call = new LocalCall({ ...options, reader: exchange });
           this.#revoked?.noteCall(load.connection, call.headers);
-          this.#calls.receive(call, { headers: call.headers, ...load });
+          this.#calls.receive(call, { headers: call.headers, isFromHttp: true, ...load });
           return call;
         },
       });
@@ -513,6 +539,19 @@ export class GrpcFront {
       const { method, peerName } = exchange;
       logger.error("HTTP request failed", { method, peer: peerName, error });
       exchange.destroyConnection();
+    }
+  }
+
+  /** Pays for an HTTP request until it has become a call. */
+  #chargeHttp(): { readonly charge: CallCharge | null; readonly refusal: RpcError | null } {
+    try {
+      const bytes = CLIENT_PRICES.httpRequest + CLIENT_PRICES.call;
+      return { charge: this.#calls.requestMemory.admit("call", bytes), refusal: null };
+    } catch (error) {
+      if (!(error instanceof RpcError)) {
+        throw error;
+      }
+      return { charge: null, refusal: error };
     }
   }
 
@@ -532,7 +571,7 @@ export class GrpcFront {
         clock,
         timers: this.#timers,
         slabs: this.#slabs,
-        memory: this.#calls.requestMemory,
+        hold: client.charge?.hold,
         logger,
         mayContinue: client.connection.mayContinue,
         onRequest: (stream, headers) => {

@@ -6,6 +6,7 @@ import type { CallTrace } from "../model/call-trace.ts";
 import type { Caller } from "../model/caller.ts";
 import type { DeadlineTimers } from "../utils/deadline.ts";
 import type { MessageTraffic } from "./call-metrics.ts";
+import type { CallCharge } from "./client-memory.ts";
 import type { CallerConnection } from "./connection-shares.ts";
 import {
   ACCEPTED_ENCODINGS,
@@ -53,6 +54,8 @@ export interface Http2CallDependencies {
    * refused at once.
    */
   readonly memory: RequestMemory | null;
+  /** What the call holds of the memory for clients. It is released once the call has left. */
+  readonly charge?: CallCharge | null;
   readonly inflateQueue: InflateQueue;
   readonly unread: UnreadLimit;
   readonly identity: Identity | null;
@@ -87,6 +90,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving, Res
   #heldBytes = 0;
   /** The same bytes in the share of the call's user. It is null without a user. */
   protected share: Reservation | null = null;
+  protected readonly charge: CallCharge | null;
   older: Arriving | null = null;
   newer: Arriving | null = null;
   #abort: AbortController | null = null;
@@ -117,6 +121,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving, Res
     this.#inflateQueue = dependencies.inflateQueue;
     this.#unread = dependencies.unread;
     this.#memory = dependencies.memory;
+    this.charge = dependencies.charge ?? null;
     this.reserve(0);
     this.stream.listen(this);
   }
@@ -135,6 +140,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving, Res
 
   chargeParty(options?: { readonly isExempt: boolean }): void {
     this.connection.assign(this.party);
+    this.charge?.assign(this.party, options?.isExempt === true);
     if (options?.isExempt === true) {
       return;
     }
@@ -410,7 +416,11 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving, Res
   }
 
   #settleEnd(): void {
-    if (this.#isAnswered && this.#hasLeft && this.#endCallbacks !== null) {
+    if (!this.#isAnswered || !this.#hasLeft) {
+      return;
+    }
+    this.charge?.release();
+    if (this.#endCallbacks !== null) {
       for (const callback of this.#endCallbacks.splice(0)) {
         callback();
       }

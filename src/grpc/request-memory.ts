@@ -1,9 +1,11 @@
 import { FairBudget, type FairBudgetDependencies } from "../fairness/fair-budget.ts";
 import type { Reservation } from "../fairness/reservations.ts";
 import type { Party } from "../fairness/party.ts";
+import { CallCharge, type ClientMemory } from "./client-memory.ts";
+import { type CallPrice, CLIENT_PRICES } from "./client-prices.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
 
-/** Approximate memory of an open call besides its headers and its messages. */
+/** Each call counts for this besides its headers and its messages, so that none is free. */
 export const CALL_BYTES = 2048;
 /**
  * An open stream may always grow to this size, so that a user who has reached its share can still
@@ -12,7 +14,7 @@ export const CALL_BYTES = 2048;
 const SMALL_CALL_BYTES = 64 * 1024;
 
 /**
- * A request or frame that has only partly arrived, so that nobody can work on it yet. `older` and
+ * A request that has only partly arrived, so that nobody can work on it yet. `older` and
  * `newer` link it into RequestMemory's list, which saves allocating a list node.
  */
 export interface Arriving {
@@ -41,11 +43,17 @@ export class RequestMemory {
   #newest: Arriving | null = null;
   /** What users and guests hold of the memory, or null on a port without users. */
   readonly #shares: Shares | null;
+  readonly #clients: ClientMemory | undefined;
 
   constructor(
     options: { readonly bytesMax: number },
-    sharing?: { readonly name: string; readonly fairness: FairBudgetDependencies },
+    sharing?: {
+      readonly name: string;
+      readonly fairness: FairBudgetDependencies;
+      readonly clients?: ClientMemory | undefined;
+    },
   ) {
+    this.#clients = sharing?.clients;
     this.#bytesMax = options.bytesMax;
     this.#shares =
       sharing === undefined
@@ -66,6 +74,33 @@ export class RequestMemory {
   /** The number of bytes that are reserved now. */
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /**
+   * Pays for the objects of a new call from the memory for clients. If that is used up, incomplete
+   * requests give way here too. Returns null on a port that is not for clients.
+   *
+   * @throws RpcError if there is no room for the call.
+   */
+  admit(kind: CallPrice["kind"], bytes: number): CallCharge | null {
+    const clients = this.#clients;
+    if (clients === undefined) {
+      return null;
+    }
+    // An evicted call may return its memory only a moment later, so its price is taken as free.
+    for (
+      let freedBytes = 0;
+      freedBytes < bytes && !clients.hasRoomForCall(kind, bytes);
+      freedBytes += CLIENT_PRICES.call
+    ) {
+      const oldest = this.#oldest;
+      if (oldest === null) {
+        throw clients.refusal(kind);
+      }
+      this.leave(oldest);
+      oldest.giveUp(clients.refusal("call"));
+    }
+    return new CallCharge(clients, kind, bytes);
   }
 
   /**

@@ -1,4 +1,5 @@
 import { Buffer } from "node:buffer";
+import { isLimited } from "../fairness/party.ts";
 import type { IterationAllowance } from "../utils/iteration-allowance.ts";
 import { onSharedAbort } from "../utils/on-abort.ts";
 import { WakeUp } from "../utils/wake-up.ts";
@@ -141,9 +142,12 @@ export class StreamCall extends Http2Call {
   /** A stream may stay open for ever, so it must give way when another user needs its memory. */
   override chargeParty(options?: { readonly isExempt: boolean }): void {
     super.chargeParty(options);
-    this.share?.setEvictable((sentence) =>
-      this.giveUp(new RpcError(RPC_CODE.UNAVAILABLE, sentence)),
-    );
+    if (options?.isExempt !== true && isLimited(this.party)) {
+      const evict = (sentence: string): void =>
+        this.giveUp(new RpcError(RPC_CODE.UNAVAILABLE, sentence));
+      this.share?.setEvictable(evict);
+      this.charge?.setEvictable(evict);
+    }
   }
 
   override fail(error: RpcError): void {

@@ -271,7 +271,7 @@ export function declareOptions(option: DeclareOption) {
         name: "connections-max",
         placeholder: "N",
         default: "",
-        help: `maximum number of connections per port; default: ${CONNECTIONS_MAX_DEFAULT}, or more on the client port if the memory limit allows it; a low limit of open files lowers it`,
+        help: `maximum number of connections per port; default: ${CONNECTIONS_MAX_DEFAULT}, but derived from the memory limit on the client port; too little memory or a low limit of open files lowers it`,
         parse: optional(integer({ min: 1, max: 100_000 })),
       }),
       connectionStreamsMax: option({

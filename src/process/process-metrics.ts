@@ -36,6 +36,7 @@ export class ProcessMetrics {
     readonly certificateExpiresAtMs?: () => number | undefined;
     readonly expiringClients: Pick<ExpiringClients, "earliestExpiryMs" | "list">;
     readonly metricsIds: Pick<MetricsIds, "ofUser">;
+    readonly clients?: { readonly bytes: number; readonly bytesMax: number };
     readonly version: string;
   }) {
     const { registry, storageUsage, storageSpace, leaseCount, revisions, watchCounts } =
@@ -136,6 +137,19 @@ export class ProcessMetrics {
         "raft_kv_compacted_revision",
         "Revision up to which the history is compacted; 0 or less if it was never compacted",
         () => revisions()?.compacted ?? 0,
+      );
+    }
+    const { clients } = dependencies;
+    if (clients !== undefined) {
+      metrics.readGauge(
+        "raft_server_client_memory_bytes",
+        "Memory that the connections, streams, watches, leases and calls of clients are counted for",
+        () => clients.bytes,
+      );
+      metrics.readGauge(
+        "raft_server_client_memory_limit_bytes",
+        "The budget for raft_server_client_memory_bytes. From 90% of it, new streams and watches are refused",
+        () => clients.bytesMax,
       );
     }
     if (watchCounts !== undefined) {

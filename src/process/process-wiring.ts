@@ -17,12 +17,14 @@ import { createPipelines } from "../api/pipeline/pipelines.ts";
 import { createPortServices } from "../api/services/port-services.ts";
 import type { ProcessControl } from "../api/process-control.ts";
 import type { ServiceEnvironment } from "../api/service-environment.ts";
+import { NOT_DONE_TRAILER } from "../api/status.ts";
 import { isShared } from "../api/tenants/work-share.ts";
 import { AuditLog } from "../api/tracing/audit-log.ts";
 import type { Tracing } from "../api/tracing/call-tracer.ts";
 import { SlowLog } from "../api/tracing/slow-log.ts";
 import { Activity } from "../api/usage/activity.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
+import { ClientMemory } from "../grpc/client-memory.ts";
 import type { AbandonedClusters } from "./identity/abandoned-clusters.ts";
 import { isNewMember } from "./identity/identity-checks.ts";
 import type { RecoverableStorage } from "./identity/recover-storage.ts";
@@ -45,8 +47,8 @@ import { createProcessMetrics, createWatchHubs } from "./service-parts.ts";
 
 /**
  * The share of the memory limit for clients' requests that are not answered yet. Clients' streaming
- * calls get a separate share of the same size. Both come from the 30% of the limit that is not
- * assigned to the heap, caches or read responses.
+ * calls get a separate share of the same size. Both limit the bytes of messages, which are
+ * outside the heap.
  */
 const REQUESTS_MEMORY_SHARE = 0.1;
 const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
@@ -169,7 +171,10 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     requestBytesMax: options.limits.requestBytesMax,
   });
   const fairness = reportFairness({ registry, clock, logger });
-  const watchHubs = createWatchHubs({ ...options, ...shares, memory }, fairness);
+  const leaseCount = (): number => kv()?.leases().size ?? 0;
+  const trailers = { [NOT_DONE_TRAILER]: "true" };
+  const clients = new ClientMemory(memory.clients, { fairness, logger, leaseCount, trailers });
+  const watchHubs = createWatchHubs({ ...options, ...shares, memory }, { fairness, clients });
   const sampling = registerRuntimeMetrics(registry, clock);
   const metricsIds = new MetricsIds({
     key: parts.metricsKey,
@@ -183,6 +188,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     hasDiverged,
     tls,
     watchHubs,
+    clients,
     version,
   });
   registerHoldMetrics(registry, () => assigned()?.machine.shown.holds ?? null);
@@ -283,7 +289,8 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
       REQUESTS_BYTES_MAX,
       Math.floor(memory.limitBytes * REQUESTS_MEMORY_SHARE),
     ),
-    memoryLimitBytes: memory.limitBytes,
+    clientPlan: memory.clients,
+    clients,
     clock,
     logger,
   });

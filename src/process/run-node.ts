@@ -13,7 +13,7 @@ import { AbandonedClusters } from "./identity/abandoned-clusters.ts";
 import { startWithSmallHeap, limitGarbage } from "./memory/heap-growth.ts";
 import { optimizeEarly } from "./early-optimization.ts";
 import { anonymousBytes, keepHeadroom } from "./memory/headroom.ts";
-import { heapFlags, restartWithHeap, startAgain } from "./memory/heap-restart.ts";
+import { hasHeapFlag, heapFlags, restartWithHeap, startAgain } from "./memory/heap-restart.ts";
 import { isSmallNode, type MemoryPlan, memoryLimit, planMemory } from "./memory/memory-plan.ts";
 import type { NodeProcess } from "./node-process.ts";
 import { openOnceUnlocked, openStorage } from "./open-storage.ts";
@@ -35,7 +35,7 @@ function readMemoryLimit(options: NodeProcessOptions): number {
 
 /**
  * Divides this process's memory limit among the heap, caches and read responses. If the heap limit
- * is too large for its share, the process restarts itself with a smaller heap, and this function
+ * does not suit the memory limit, the process restarts itself with another heap, and this function
  * does not return.
  */
 function readMemoryPlan(options: NodeProcessOptions, logger: Logger): MemoryPlan {
@@ -46,15 +46,21 @@ function readMemoryPlan(options: NodeProcessOptions, logger: Logger): MemoryPlan
   if (result.kind === "limitTooSmall") {
     throw new ConfigurationError(result.problem);
   }
-  if (result.kind === "heapTooLarge") {
-    const { oldSpaceMib, plan } = result;
+  if (result.kind === "plan") {
+    return result.plan;
+  }
+  const { kind, oldSpaceMib, plan } = result;
+  // A member without a limit of its own shares the machine, and a heap that the user chose stays.
+  if (kind === "heapTooLarge" || (plan.limitBytes < totalmem() && !hasHeapFlag(process))) {
     restartWithHeap({ oldSpaceMib, isSmall: isSmallNode(plan) }, process);
+  }
+  if (kind === "heapTooLarge") {
     logger.warn("the heap may outgrow the memory limit", {
-      memory: result.plan,
-      advice: `start with NODE_OPTIONS="${heapFlags(result.oldSpaceMib).join(" ")}", or with Node.js 22.15 or newer`,
+      memory: plan,
+      advice: `start with NODE_OPTIONS="${heapFlags(oldSpaceMib).join(" ")}", or with Node.js 22.15 or newer`,
     });
   }
-  return result.plan;
+  return plan;
 }
 
 /**

@@ -2,6 +2,7 @@ import type { MetricsIds } from "../api/tenants/metrics-ids.ts";
 import type { Registry } from "prom-client";
 import { WatchHubs } from "../api/watch/watch-hubs.ts";
 import type { FairBudgetDependencies } from "../fairness/fair-budget.ts";
+import type { ClientMemory } from "../grpc/client-memory.ts";
 import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
 import type { Storage } from "../storage/types.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
@@ -12,11 +13,8 @@ import { quotaBytesOf, spaceShortageOf } from "./space-status.ts";
 
 // These functions create the parts that the services of a node process share.
 
-/**
- * Watches take this share of the memory limit, from the 30 % that is not assigned to the heap,
- * caches or read responses.
- */
-const WATCH_MEMORY_SHARE = 0.125;
+/** The cached events take this share of the memory limit, and so do the unread ones. */
+const EVENTS_MEMORY_SHARE = 0.025;
 
 export function createWatchHubs(
   options: {
@@ -24,18 +22,17 @@ export function createWatchHubs(
     readonly keyAnswerBytesMax: number;
     readonly watchProgressMs: number;
   },
-  fairness: FairBudgetDependencies,
+  dependencies: { readonly fairness: FairBudgetDependencies; readonly clients: ClientMemory },
 ): WatchHubs {
-  const watchBytesMax = options.memory.limitBytes * WATCH_MEMORY_SHARE;
+  const eventBytesMax = options.memory.limitBytes * EVENTS_MEMORY_SHARE;
   return new WatchHubs(
     {
-      historyBytesMax: watchBytesMax * 0.2,
-      messagesBytesMax: watchBytesMax * 0.2,
-      watchesBytesMax: watchBytesMax * 0.6,
+      historyBytesMax: eventBytesMax,
+      messagesBytesMax: eventBytesMax,
       fragmentBytesMax: options.keyAnswerBytesMax,
       progressIntervalMs: options.watchProgressMs,
     },
-    { fairness, yieldToIo },
+    { ...dependencies, yieldToIo },
   );
 }
 
@@ -47,6 +44,7 @@ export function createProcessMetrics(dependencies: {
   readonly tls: Pick<NodeTls, "status" | "expiringClients">;
   readonly metricsIds: Pick<MetricsIds, "ofUser">;
   readonly watchHubs: WatchHubs;
+  readonly clients: ClientMemory;
   readonly version: string;
 }): ProcessMetrics {
   const { registry, storage, kv, hasDiverged, tls, watchHubs, version } = dependencies;
@@ -62,6 +60,7 @@ export function createProcessMetrics(dependencies: {
     certificateExpiresAtMs: () => tls.status().credentials?.expiresAtMs,
     expiringClients: tls.expiringClients,
     metricsIds: dependencies.metricsIds,
+    clients: dependencies.clients,
     leaseCount: () => kv()?.leases().size,
     revisions: () => {
       const machine = kv();

@@ -9,6 +9,7 @@ import {
 import { type QueryMemory, queryMemoryOfHeap } from "../state-machine/rows/query-memory.ts";
 import { MIB } from "../utils/byte-units.ts";
 import { mayBeDebugged } from "../utils/debugging.ts";
+import { oldBytesFor } from "../utils/heap-plan.ts";
 
 /** The limits that depend on a member's settings. The defaults are those of a `RaftCluster`. */
 export interface TestLimits {
@@ -22,8 +23,6 @@ export interface TestLimits {
 
 const MEMORY_MIB_DEFAULT = 1024;
 const ELECTION_TIMEOUT_MS_DEFAULT = 1000;
-/** The heap takes this share of a member's memory, of which 48 MiB are for young objects. */
-const HEAP = { share: 0.49, youngMiB: 48 };
 
 /** Refuses what a member refuses before a call reaches its state machine. */
 export class MemberLimits {
@@ -45,7 +44,7 @@ export class MemberLimits {
       }
     }
     this.#requestBytes = requestBytes;
-    this.memory = queryMemoryOfHeap((HEAP.share * memoryMiB - HEAP.youngMiB) * MIB);
+    this.memory = queryMemoryOfHeap(oldBytesFor(memoryMiB * MIB));
     const timeoutMs = mayBeDebugged() ? 0 : 1000 * querySeconds;
     this.ofQueries = { timeoutMs, roundMs: 0, clock: { now: () => 0 } };
   }

@@ -1,5 +1,5 @@
 import type { ServedNode } from "../../src/api/served-node.ts";
-import type { FairBudgetDependencies } from "../../src/fairness/fair-budget.ts";
+import { FairBudget, type FairBudgetDependencies } from "../../src/fairness/fair-budget.ts";
 import { createParty, type Party } from "../../src/fairness/party.ts";
 import { toInternalError } from "../../src/grpc/rpc-error.ts";
 import type { RpcContext, RpcService } from "../../src/grpc/rpc.ts";
@@ -233,4 +233,10 @@ export function fakeNode(behaviour: {
     position: () => FAKE_STATUS,
   };
   return node;
+}
+
+/** A plain budget in place of the member's memory for clients, which has no server in front. */
+export function fakeClientMemory(clock: Clock, capacity: number): FairBudget {
+  const options = { name: "memory for clients", unit: "bytes", capacity };
+  return new FairBudget(options, fakeFairness(clock));
 }

@@ -51,7 +51,7 @@ export function createGateway(dependencies: GatewayDependencies): HttpService {
   };
   return async (exchange, calls) => {
     const url = urlOf(exchange.target);
-    const refusal = whyNotOwnPage(exchange, isOwnName);
+    const refusal = calls.refusal ?? whyNotOwnPage(exchange, isOwnName);
     const [, route, name = ""] = (host.isKv ? null : DEFINITION_PATH.exec(url.pathname)) ?? [];
     if (route === "commands" || route === "queries" || route === "watch") {
       definitionCalls ??= import("./definition-calls.ts");

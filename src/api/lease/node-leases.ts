@@ -5,12 +5,6 @@ import { LeaseTimes } from "./lease-times.ts";
 import { Lessor, type LessorDependencies, type LessorOptions } from "./lessor.ts";
 import type { MemberLeases } from "./member-leases.ts";
 
-/** The approximate heap memory of one lease, for its entry in the state machine and its timer. */
-const LEASE_BYTES = 512;
-/** The share of the heap that leases may take. */
-const LEASES_HEAP_SHARE = 0.2;
-
-/** A node's access to the remaining time of leases. It works on the leader and on followers. */
 export interface NodeLeases extends Disposable {
   readonly times: Pick<LeaseTimes, "renew" | "left">;
   /**
@@ -30,7 +24,7 @@ export interface NodeLeases extends Disposable {
 export function createNodeLeases(
   options: LessorOptions & {
     readonly clusterId: string;
-    readonly heapBytes: number;
+    readonly leasesMax: number;
   },
   dependencies: LessorDependencies & {
     readonly node: RaftNode;
@@ -66,7 +60,7 @@ export function createNodeLeases(
     lessor,
     // The minimum TTL is 1.5 election timeouts, as in etcd.
     ttlMin: Math.ceil((1.5 * options.electionTimeoutMs) / 1000),
-    leasesMax: Math.floor((options.heapBytes * LEASES_HEAP_SHARE) / LEASE_BYTES),
+    leasesMax: options.leasesMax,
     [Symbol.dispose]: () => {
       times[Symbol.dispose]();
       void loading?.then((members) => members[Symbol.dispose]());

@@ -3,6 +3,7 @@ import { FairQueue, type LineOwner, type Place } from "../../fairness/fair-queue
 import type { Reservation } from "../../fairness/reservations.ts";
 import { CLUSTER_PARTY, type Party } from "../../fairness/party.ts";
 import { etcdserverpb, mvccpb } from "../../gen/proto.js";
+import { CLIENT_PRICES } from "../../grpc/client-prices.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { toByteString } from "../../state-machine/bytes.ts";
 import type { KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
@@ -16,8 +17,6 @@ import { CHECK_INTERVAL_MS } from "../watch/inner-watches.ts";
 import { isPending, type Watch, type WatchHub } from "../watch/watch-hub.ts";
 import { CreationOrder } from "./creation-order.ts";
 
-/** The approximate memory of a waiting call, not counting its request and its key. */
-const WAITER_OVERHEAD_BYTES = 10 * 1024;
 /** A waiting call keeps about this many copies of the name of its lock or election. */
 const NAME_COPIES = 4;
 /** All waiters share one line of a `FairQueue`, which then is a list in order of arrival. */
@@ -46,7 +45,7 @@ export interface Waiter {
 /**
  * A copy of the queue of one lock or election, which all calls that wait for it at this member
  * share. It reads the keys once and then follows their events, and wakes only the calls that an
- * event concerns. The waiters and the copy are charged to the memory for watches.
+ * event concerns. The waiters and the copy are charged to the memory for clients.
  */
 export class SharedQueue {
   readonly #request: KvRangeRequest;
@@ -81,7 +80,7 @@ export class SharedQueue {
   /** Registers a waiter until the result is disposed of. It fails at once if memory is short. */
   add(waiter: Waiter): Disposable {
     const { key, party } = waiter;
-    const bytes = WAITER_OVERHEAD_BYTES + NAME_COPIES * this.#request.key.length;
+    const bytes = CLIENT_PRICES.queueWaiter + NAME_COPIES * this.#request.key.length;
     const reservation = this.#budget.seize(party, bytes);
     if (reservation === null) {
       waiter.fail(this.#refusal(party));

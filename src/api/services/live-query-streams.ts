@@ -6,7 +6,6 @@ import type { RpcContext } from "../../grpc/rpc.ts";
 import { nameOfCaller } from "../../model/caller.ts";
 import type { LiveQuery, QueryAnswer } from "../../state-machine/row-inspection.ts";
 import { LIVE_REQUEST_BYTES_MAX } from "../../state-machine/rows/checks.ts";
-import { queryMemoryOfHeap } from "../../state-machine/rows/query-memory.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
 import { handOver } from "../../utils/relay.ts";
@@ -42,17 +41,10 @@ export class LiveQueryStreams {
   readonly #open: PolledStreams<Stream>;
   readonly #rounds: QueryRounds;
   readonly #memory: ResponseMemory | null;
-  readonly #countMax: number;
-  /** This includes streams that have failed, which hold their memory until their client reads. */
-  #count = 0;
   #leaderSeenMs = 0;
 
-  constructor(
-    options: { readonly requestTimeoutMs: number; readonly countMax?: number },
-    dependencies: LiveQueryDependencies,
-  ) {
+  constructor(options: { readonly requestTimeoutMs: number }, dependencies: LiveQueryDependencies) {
     this.#options = options;
-    this.#countMax = options.countMax ?? queryMemoryOfHeap().liveQueriesMax;
     this.#dependencies = dependencies;
     this.#open = new PolledStreams(LOOK_INTERVAL_MS, dependencies.clock, () => this.#look());
     const { access, clock, liveBudget: budget } = dependencies;
@@ -76,7 +68,7 @@ export class LiveQueryStreams {
         "live queries need a state machine that keeps its state in rows, and this cluster has another",
       );
     }
-    this.#checkLimits(data);
+    this.#checkSize(data);
     const wakeUp = new WakeUp();
     const failures: unknown[] = [];
     const stream: Stream = {
@@ -124,16 +116,11 @@ export class LiveQueryStreams {
     }
   }
 
-  #checkLimits(data: Uint8Array): void {
+  #checkSize(data: Uint8Array): void {
     if (data.length > LIVE_REQUEST_BYTES_MAX) {
       throw new RpcError(
         RPC_CODE.INVALID_ARGUMENT,
         `the request of a live query may have at most ${LIVE_REQUEST_BYTES_MAX} bytes, found ${data.length}`,
-      );
-    }
-    if (this.#count >= this.#countMax) {
-      throw unavailable(
-        `this member already has ${this.#countMax} live queries, which is the most for its memory limit`,
       );
     }
   }
@@ -143,13 +130,7 @@ export class LiveQueryStreams {
       this.#leaderSeenMs = this.#dependencies.clock.now();
     }
     this.#open.add(stream);
-    this.#count += 1;
-    return {
-      [Symbol.dispose]: () => {
-        this.#open.delete(stream);
-        this.#count -= 1;
-      },
-    };
+    return { [Symbol.dispose]: () => this.#open.delete(stream) };
   }
 
   /** Runs the query once it is its turn, and again if there was no memory for the result. */

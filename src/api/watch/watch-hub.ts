@@ -1,3 +1,4 @@
+import type { FairBudget } from "../../fairness/fair-budget.ts";
 import { FairQueue } from "../../fairness/fair-queue.ts";
 import type { Party } from "../../fairness/party.ts";
 import type { ChangeListener, KvChange } from "../../state-machine/kv/reading/changes.ts";
@@ -87,8 +88,6 @@ export interface WatchHubOptions {
   readonly historyBytesMax: number;
   /** The memory limit for messages that clients have not received yet. */
   readonly messagesBytesMax: number;
-  /** The memory limit for the watches themselves and their streams. */
-  readonly watchesBytesMax: number;
   /** The size at which a message is split into fragments, for watches that accept fragments. */
   readonly fragmentBytesMax: number;
   /** How often a quiet watch with `progress_notify` gets the revision. Default 10 s. */
@@ -108,6 +107,8 @@ export type WatchedMachine = Pick<
 
 export interface WatchHubDependencies extends DeliveryGateDependencies {
   readonly machine: WatchedMachine;
+  /** The memory for clients, which pays for the watches themselves. */
+  readonly clients: FairBudget;
 }
 
 /**
@@ -140,7 +141,7 @@ export class WatchHub implements ChangeListener {
     this.#dependencies = dependencies;
     this.gate = new DeliveryGate({ bytesMax: options.messagesBytesMax }, dependencies);
     this.slot = new LargeResponseSlot(dependencies.fairness.clock);
-    this.memory = new WatchMemory({ bytesMax: options.watchesBytesMax }, dependencies.fairness);
+    this.memory = new WatchMemory(dependencies.clients);
     const intervalMs = options.progressIntervalMs ?? PROGRESS_INTERVAL_MS;
     this.progress = new ProgressTicker(intervalMs, dependencies.fairness.clock);
   }

@@ -1,53 +1,40 @@
-import { FairBudget, type FairBudgetDependencies } from "../../fairness/fair-budget.ts";
+import type { FairBudget } from "../../fairness/fair-budget.ts";
 import type { Reservation } from "../../fairness/reservations.ts";
 import { isLimited, type Party } from "../../fairness/party.ts";
+import { CLIENT_PRICES } from "../../grpc/client-prices.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { KeyRange } from "../../utils/range-tree.ts";
 
-/**
- * The approximate heap memory of one watch, not counting its key range, and of one watch stream.
- */
-const WATCH_OVERHEAD_BYTES = 1024;
-const STREAM_OVERHEAD_BYTES = 10 * 1024;
-
+const PREPAID_BYTES: number = CLIENT_PRICES.watch + 512;
 const TOO_MANY_WATCHES = "etcdserver: too many watches for the memory of this node";
 
 /** Ends a stream or call whose memory another party needs. */
 type Evict = (error: RpcError) => void;
 
 /**
- * Shares the memory for watches and their streams among parties. Its errors have the code
+ * Pays for watches from the memory for clients. Its errors have the code
  * UNAVAILABLE, which makes etcd's clients resume their watches at another member.
  */
 export class WatchMemory {
   /** Calls that wait for a lock or an election are charged to this budget too. */
   readonly budget: FairBudget;
 
-  constructor({ bytesMax }: { readonly bytesMax: number }, dependencies: FairBudgetDependencies) {
-    this.budget = new FairBudget(
-      { name: "memory for watches", unit: "bytes", capacity: Math.floor(bytesMax) },
-      dependencies,
-    );
+  constructor(budget: FairBudget) {
+    this.budget = budget;
+  }
+
+  /** Opens the account for the watches of a stream. The server has paid for the stream itself. */
+  openStream(party: Party, evict: Evict): WatchAccount {
+    return new WatchAccount(this.budget, this.budget.reserve(party, 0), evict);
   }
 
   /**
-   * Opens the account of a watch stream.
-   *
-   * @throws RpcError UNAVAILABLE if the party gets no memory for the stream.
+   * Opens the account of a call that watches `ranges`, or returns null if there is no memory. An
+   * observer does that after each event, so its stream has paid for a short key in advance.
    */
-  openStream(party: Party, evict: Evict): WatchAccount {
-    const reservation = this.budget.seize(party, STREAM_OVERHEAD_BYTES);
-    if (reservation === null) {
-      const advice = party.kind === "guests" ? "log in" : "use another member";
-      throw new RpcError(RPC_CODE.UNAVAILABLE, refusal(this.budget, party, advice));
-    }
-    return new WatchAccount(this.budget, reservation, evict);
-  }
-
-  /** Opens the account of a call that watches `ranges`, or returns null if there is no memory. */
   openCall(party: Party, ranges: readonly KeyRange[], evict: Evict): WatchAccount | null {
-    const bytes = ranges.reduce((sum, range) => sum + watchBytes(range), 0);
-    const reservation = this.budget.seize(party, bytes);
+    const bytes = ranges.reduce((sum, range) => sum + watchBytes(range), -PREPAID_BYTES);
+    const reservation = bytes > 0 ? this.budget.seize(party, bytes) : this.budget.reserve(party, 0);
     return reservation === null ? null : new WatchAccount(this.budget, reservation, evict);
   }
 }
@@ -75,7 +62,7 @@ export class WatchAccount implements Disposable {
     const bytes = watchBytes(range);
     const seized = this.#budget.seize(party, bytes);
     if (seized === null) {
-      return refusal(this.#budget, party, "cancel some, or use another member");
+      return refusal(this.#budget, party);
     }
     seized.release();
     this.#reservation.resize(this.#reservation.amount + bytes);
@@ -91,13 +78,13 @@ export class WatchAccount implements Disposable {
   }
 }
 
-function refusal(budget: FairBudget, party: Party, advice: string): string {
+function refusal(budget: FairBudget, party: Party): string {
   const share = isLimited(party)
     ? ` (the share of ${party.name} is used up at ${budget.heldBy(party)} of ${budget.options.capacity} bytes)`
     : "";
-  return `${TOO_MANY_WATCHES}${share}: ${advice}`;
+  return `${TOO_MANY_WATCHES}${share}: cancel some, or use another member`;
 }
 
 function watchBytes({ start, end }: KeyRange): number {
-  return WATCH_OVERHEAD_BYTES + start.length + end.length;
+  return CLIENT_PRICES.watch + start.length + end.length;
 }

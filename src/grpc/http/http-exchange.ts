@@ -43,6 +43,8 @@ export interface HttpExchange extends ResponseReader {
 
 /** Lets an HTTP service call the gRPC services of its port within the process. */
 export interface LocalCalls {
+  /** If there is no memory for the request, the service must answer with this error at once. */
+  readonly refusal: RpcError | null;
   /** Who the client's TLS certificate says it is, or null for a plaintext connection. */
   readonly identity: Identity | null;
   /** The size limit for the protobuf message of a call. */

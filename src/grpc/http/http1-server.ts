@@ -2,6 +2,8 @@ import { type IncomingMessage, type Server, type ServerResponse, createServer } 
 import type { Socket } from "node:net";
 import type { Clock } from "../../utils/clock.ts";
 import { refuseGarbage } from "../../utils/page-server.ts";
+import type { CallCharge } from "../client-memory.ts";
+import { CLIENT_PRICES } from "../client-prices.ts";
 import { CALL_BYTES, type RequestMemory } from "../request-memory.ts";
 import { RpcError } from "../rpc-error.ts";
 import { HEADER_LIST_BYTES_MAX } from "../limits.ts";
@@ -40,8 +42,8 @@ export interface Http1ServerDependencies {
   readonly onClosed: () => void;
 }
 
-/** The unanswered requests of a connection, oldest first, with the bytes that each has reserved. */
-type Waiting = Map<Http1Exchange, number>;
+/** The unanswered requests of a connection, oldest first, with the release of their memory. */
+type Waiting = Map<Http1Exchange, () => void>;
 
 /**
  * Serves HTTP/1.1 on connections that another server has accepted. The requests of a connection are
@@ -123,13 +125,11 @@ export class Http1Server {
       socket.destroy();
       return;
     }
-    const bytes = waitingBytes(request, waiting.size > 0);
-    try {
-      this.#dependencies.memory.take(bytes);
-    } catch (error) {
-      if (!(error instanceof RpcError)) {
-        throw error;
-      }
+    const isBehindOthers = waiting.size > 0;
+    const release = this.#reserve(request, isBehindOthers);
+    // A refusal would have to wait behind the other responses, and there is no memory for that. The
+    // first request needs none to be refused, which happens as soon as its body is read.
+    if (release === null && isBehindOthers) {
       socket.destroy();
       return;
     }
@@ -156,18 +156,39 @@ export class Http1Server {
         socket.destroySoon();
       }
     });
-    waiting.set(exchange, bytes);
+    waiting.set(exchange, release ?? (() => undefined));
     if (waiting.size === 1 && socket.writable) {
       this.#dependencies.serve(exchange, socket);
     }
   }
 
+  /** Returns the function that releases the request's memory, or null if there is none for it. */
+  #reserve(request: IncomingMessage, isBehindOthers: boolean): (() => void) | null {
+    const { memory } = this.#dependencies;
+    const bytes = waitingBytes(request, isBehindOthers);
+    let charge: CallCharge | null = null;
+    try {
+      charge = isBehindOthers ? memory.admit("call", CLIENT_PRICES.call) : null;
+      memory.take(bytes);
+    } catch (error) {
+      charge?.release();
+      if (!(error instanceof RpcError)) {
+        throw error;
+      }
+      return null;
+    }
+    return () => {
+      charge?.release();
+      memory.take(-bytes);
+    };
+  }
+
   /** Frees the memory of a request and ends its work, unless that has been done before. */
   #release(exchange: Http1Exchange, waiting: Waiting): void {
-    const bytes = waiting.get(exchange);
-    if (bytes !== undefined) {
+    const release = waiting.get(exchange);
+    if (release !== undefined) {
       waiting.delete(exchange);
-      this.#dependencies.memory.take(-bytes);
+      release();
       exchange.closed();
     }
   }

@@ -3,7 +3,6 @@ import { WakeUp } from "../../utils/wake-up.ts";
 import { ownedPart } from "../grpc-wire.ts";
 import { HeaderBlock } from "../http2/hpack-encoder.ts";
 import type { Http2StreamListener, ResponseStream } from "../http2/http2-stream.ts";
-import { ERROR_CODE } from "../http2/protocol.ts";
 import type { RequestHeaders } from "../http2/request-headers.ts";
 import { CALL_BYTES, type RequestMemory } from "../request-memory.ts";
 import { RPC_CODE, RpcError } from "../rpc-error.ts";
@@ -180,7 +179,7 @@ export class Http2Exchange implements HttpExchange, Http2StreamListener {
 
   /**
    * Updates how much this request takes of the memory budget that all requests on the listening
-   * port share, and resets the stream if that budget is used up.
+   * port share. If that budget is used up, reading the body fails, so the client gets a status.
    */
   #count(): void {
     if (this.#isClosed) {
@@ -195,7 +194,7 @@ export class Http2Exchange implements HttpExchange, Http2StreamListener {
       if (!(error instanceof RpcError)) {
         throw error;
       }
-      this.#stream.reset(ERROR_CODE.ENHANCE_YOUR_CALM);
+      this.stopBody(error);
     }
   }
 

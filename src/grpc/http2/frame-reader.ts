@@ -1,12 +1,13 @@
 import { connectionError } from "./http2-error.ts";
-import { ERROR_CODE, FLAG, FRAME_HEAD_BYTES } from "./protocol.ts";
+import { ERROR_CODE, FLAG, FRAME, FRAME_HEAD_BYTES } from "./protocol.ts";
 
 const NOTHING = Buffer.alloc(0);
 
 /**
  * Splits the bytes from a socket into frames. It works like a cursor: `push` a chunk, then read the
  * fields after each `next` that returns true. A frame that is complete in its chunk is read without
- * allocating; an incomplete one is collected in a buffer of its own size, up to the limit.
+ * allocating. An incomplete DATA frame is passed on in pieces, which its stream pays for. Any other
+ * incomplete frame, or one with padding, is collected in a buffer of its own size, up to the limit.
  */
 export class FrameReader {
   readonly #frameBytesMax: number;
@@ -21,6 +22,10 @@ export class FrameReader {
    */
   #cut: Buffer | null = null;
   #cutBytes = 0;
+  /** The bytes of the current DATA frame that follow the current piece. */
+  restBytes = 0;
+  /** True if the current piece continues a DATA frame. */
+  isLaterPiece = false;
 
   type = 0;
   flags = 0;
@@ -51,7 +56,7 @@ export class FrameReader {
   }
 
   /**
-   * Advances to the next frame. Returns false if the rest of the chunk is an incomplete frame,
+   * Advances to the next frame or piece. Returns false if the rest of the chunk is an incomplete frame,
    * which is then buffered.
    *
    * @throws Http2Error FRAME_SIZE_ERROR for the connection, as soon as a frame announces a length
@@ -60,6 +65,10 @@ export class FrameReader {
   next(): boolean {
     if (this.#cut !== null) {
       return this.#completeCut(this.#cut);
+    }
+    this.isLaterPiece = this.restBytes > 0;
+    if (this.isLaterPiece) {
+      return this.#takeLaterPiece();
     }
     const head = this.#headBytes > 0 ? this.#completeHead() : this.#takeHead();
     if (head === null) {
@@ -126,17 +135,32 @@ export class FrameReader {
   }
 
   #takePayload(length: number): boolean {
-    const end = this.#at + length;
-    if (end <= this.#chunk.length) {
-      this.bytes = this.#chunk;
-      this.start = this.#at;
-      this.end = end;
-      this.#at = end;
+    const isWhole = this.#at + length <= this.#chunk.length;
+    if (isWhole || (this.type === FRAME.DATA && (this.flags & FLAG.PADDED) === 0)) {
+      this.#takePiece(length);
       return true;
     }
     this.#cut = Buffer.allocUnsafe(length);
     this.#cutBytes = 0;
     return this.#completeCut(this.#cut);
+  }
+
+  #takeLaterPiece(): boolean {
+    if (this.#at === this.#chunk.length) {
+      this.#forgetChunk();
+      return false;
+    }
+    this.#takePiece(this.restBytes);
+    return true;
+  }
+
+  /** Takes as many of the next `length` bytes as the chunk has. */
+  #takePiece(length: number): void {
+    this.bytes = this.#chunk;
+    this.start = this.#at;
+    this.end = Math.min(this.#at + length, this.#chunk.length);
+    this.#at = this.end;
+    this.restBytes = length - (this.end - this.start);
   }
 
   #completeCut(cut: Buffer): boolean {

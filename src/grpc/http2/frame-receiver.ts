@@ -109,6 +109,8 @@ export class FrameReceiver {
   #consumedBytes = 0;
   /** True when no new requests are accepted. */
   #isDraining = false;
+  /** Counts the frames that have left nothing unfinished, to show that the client makes progress. */
+  finishedCount = 0;
 
   constructor(options: FrameReceiverOptions, dependencies: FrameReceiverDependencies) {
     this.#streamsMax = options.streamsMax;
@@ -161,7 +163,11 @@ export class FrameReceiver {
     if (!this.#reader.next()) {
       return false;
     }
-    this.#receiveFrame();
+    try {
+      this.#receiveFrame();
+    } finally {
+      this.finishedCount += this.#assembly.openStreamId === null ? 1 : 0;
+    }
     return true;
   }
 
@@ -257,9 +263,9 @@ export class FrameReceiver {
     }
   }
 
-  /** Processes a DATA frame (RFC 9113 section 6.1). */
+  /** Processes a DATA frame, or a piece of one (RFC 9113 section 6.1). */
   #receiveData(): void {
-    const { streamId, flags, bytes } = this.#reader;
+    const { streamId, flags, bytes, restBytes, isLaterPiece } = this.#reader;
     const frameBytes = this.#reader.end - this.#reader.start;
     if (streamId === 0) {
       throw protocolError("DATA came without a stream");
@@ -273,7 +279,9 @@ export class FrameReceiver {
     const stream = this.#streams.get(streamId);
     if (stream === undefined || stream.isRemoteEnded) {
       this.#consume(frameBytes);
-      this.#refuseFrameOf(streamId);
+      if (!isLaterPiece) {
+        this.#refuseFrameOf(streamId);
+      }
       return;
     }
     stream.receiveWindow -= frameBytes;
@@ -283,8 +291,8 @@ export class FrameReceiver {
       this.#consume(frameBytes);
       throw ofStream(stream, ERROR_CODE.FLOW_CONTROL_ERROR, "sends beyond its window");
     }
-    if (!isEnd && dataBytes < SMALL_DATA_BYTES) {
-      this.spend(dataBytes === 0 ? WORK.emptyData : WORK.frame);
+    if (!isEnd && !isLaterPiece && dataBytes + restBytes < SMALL_DATA_BYTES) {
+      this.spend(dataBytes + restBytes === 0 ? WORK.emptyData : WORK.frame);
     }
     if (frameBytes > dataBytes) {
       this.consume(stream, frameBytes - dataBytes);
@@ -294,7 +302,7 @@ export class FrameReceiver {
     } else if (dataBytes > 0) {
       stream.listener.receiveData(bytes.subarray(start, end));
     }
-    if (isEnd && !stream.isClosed) {
+    if (isEnd && restBytes === 0 && !stream.isClosed) {
       this.#endRemote(stream);
     }
   }

@@ -74,6 +74,7 @@ export class HeaderAssembly {
         `a header block is above ${HEADER_BLOCK_BYTES_MAX} bytes or ${CONTINUATIONS_MAX} CONTINUATION frames`,
       );
     }
-    this.#parts.push(part);
+    // The part is copied, because it shares its memory with all that was read at the same time.
+    this.#parts.push(Buffer.from(part));
   }
 }

@@ -2,10 +2,8 @@ import type { Duplex } from "node:stream";
 import type { Clock } from "../../utils/clock.ts";
 import type { DeadlineTimers } from "../../utils/deadline.ts";
 import type { Logger } from "../../utils/logger.ts";
-import { errorText } from "../../utils/thrown.ts";
 import { TokenBucket } from "../../utils/token-bucket.ts";
 import { HEADER_LIST_BYTES_MAX, OUTPUT_PAUSE_BYTES } from "../limits.ts";
-import type { Arriving, RequestMemory } from "../request-memory.ts";
 import { FrameOutput } from "./frame-output.ts";
 import {
   DEFAULT_RECEIVE_WINDOWS,
@@ -28,6 +26,8 @@ import { type ClosedBy, StreamTable } from "./stream-table.ts";
  */
 const LINGER_BYTES_MAX = 1024 * 1024;
 const LINGER_MS = 1000;
+/** How long a header block, or another frame that is buffered, may take to arrive. */
+export const UNFINISHED_MS = 10_000;
 
 /**
  * How long the acknowledgement of a PING may wait to be sent together with a response, while calls
@@ -50,10 +50,10 @@ export interface Http2ConnectionDependencies {
   readonly timers: DeadlineTimers;
   readonly slabs: SlabPool;
   /**
-   * The memory budget that all requests on this listening port share. Incomplete frames and header
-   * blocks also count against it.
+   * Is told how many bytes the connection holds without having processed them, and returns false if
+   * the memory for clients is overdrawn.
    */
-  readonly memory: RequestMemory;
+  readonly hold?: ((bytes: number) => boolean) | undefined;
   readonly logger: Logger;
   /** Called for each new request. Must not throw. */
   readonly onRequest: (stream: ResponseStream, headers: RequestHeaders) => void;
@@ -70,7 +70,7 @@ export interface Http2ConnectionDependencies {
  * block, the open windows and the written answers. Beyond a limit it resets a stream or ends the
  * connection by GOAWAY. It never throws, whatever a client sends.
  */
-export class Http2Connection implements StreamOwner, Arriving {
+export class Http2Connection implements StreamOwner {
   readonly peerName: string;
   readonly #dependencies: Http2ConnectionDependencies;
   readonly #socket: Duplex;
@@ -89,13 +89,9 @@ export class Http2Connection implements StreamOwner, Arriving {
   #isWaitingForPermit = false;
   #lingerBytes = 0;
   #isWaitingTimed = false;
-  /**
-   * The bytes that this connection has reserved for data that it has not processed yet, in the
-   * memory budget that all requests on the listening port share.
-   */
+  /** The bytes that have arrived, but are not processed yet. */
   #heldBytes = 0;
-  older: Arriving | null = null;
-  newer: Arriving | null = null;
+  #unfinishedTimer: Disposable | null = null;
 
   constructor(options: Http2ConnectionOptions, dependencies: Http2ConnectionDependencies) {
     this.#socket = dependencies.socket;
@@ -253,33 +249,37 @@ export class Http2Connection implements StreamOwner, Arriving {
     }
   }
 
-  giveUp(): void {
-    this.#hold(0);
-    this.#fail(ERROR_CODE.ENHANCE_YOUR_CALM);
-  }
-
   /**
-   * Reserves memory for incomplete frames in the budget that all requests on the listening port
-   * share.
+   * Reports what the connection holds. No shortage of memory ends a connection for one frame, so only
+   * a header block beyond the limit for a request's headers can.
    *
-   * @throws Http2Error ENHANCE_YOUR_CALM if all requests together exceed that budget.
+   * @throws Http2Error ENHANCE_YOUR_CALM.
    */
   #hold(bytes: number): void {
     if (bytes === this.#heldBytes) {
       return;
     }
-    const { memory } = this.#dependencies;
-    try {
-      memory.take(bytes - this.#heldBytes, this);
-    } catch (error) {
-      throw connectionError(ERROR_CODE.ENHANCE_YOUR_CALM, errorText(error));
-    }
-    if (this.#heldBytes === 0) {
-      memory.enter(this);
-    } else if (bytes === 0) {
-      memory.leave(this);
-    }
     this.#heldBytes = bytes;
+    const fits = this.#dependencies.hold?.(bytes) ?? true;
+    if (!fits && !this.#isEnded && this.#receiver.heldBytes > HEADER_LIST_BYTES_MAX) {
+      throw connectionError(ERROR_CODE.ENHANCE_YOUR_CALM, "no memory is left for a header block");
+    }
+    this.#limitUnfinished();
+  }
+
+  /** Ends the connection if the client leaves what it has begun to send unfinished. */
+  #limitUnfinished(): void {
+    if (this.#unfinishedTimer !== null || this.#isEnded || this.#receiver.heldBytes === 0) {
+      return;
+    }
+    const countBefore = this.#receiver.finishedCount;
+    this.#unfinishedTimer = this.#dependencies.timers.after(UNFINISHED_MS, () => {
+      this.#unfinishedTimer = null;
+      if (this.#receiver.finishedCount === countBefore && !this.#isPaused) {
+        this.#fail(ERROR_CODE.ENHANCE_YOUR_CALM);
+      }
+      this.#limitUnfinished();
+    });
   }
 
   #sendWaitingSoon(): void {
@@ -372,6 +372,7 @@ export class Http2Connection implements StreamOwner, Arriving {
   #closed(): void {
     this.#isEnded = true;
     this.#hold(0);
+    this.#unfinishedTimer?.[Symbol.dispose]();
     this.#closeStreams();
     this.#output.close();
   }

@@ -113,7 +113,7 @@ function start(
     {
       clusterId: identity.clusterId,
       electionTimeoutMs: options.electionTicks * options.tickMs,
-      heapBytes: parts.memory.heapBytes,
+      leasesMax: parts.memory.leasesMax,
       proposalBytesMax: options.limits.requestBytesMax,
     },
     parts,

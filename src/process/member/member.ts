@@ -13,6 +13,7 @@ import { SystemClock } from "../../utils/clock.ts";
 import { SILENT_LOGGER } from "../../utils/logger.ts";
 import { AbandonedClusters } from "../identity/abandoned-clusters.ts";
 import { kindOf } from "../machines/choose-kind.ts";
+import { oldHeapBytes } from "../../utils/heap-plan.ts";
 import { planMemory } from "../memory/memory-plan.ts";
 import { NodeProcess } from "../node-process.ts";
 import { openStorage } from "../open-storage.ts";
@@ -191,7 +192,7 @@ export async function startMember(options: MemberOptions): Promise<Member> {
   const limitBytes = node.memoryLimitBytes ?? 0;
   // The heap does not count against the member's memory limit, because it belongs to the program
   // that embeds the member.
-  const plan = planMemory({ limitBytes, heapLimitBytes: 0 });
+  const plan = planMemory({ limitBytes, heapLimitBytes: 0, sharedOldBytes: oldHeapBytes() });
   if (plan.kind === "limitTooSmall") {
     throw new ConfigurationError(plan.problem);
   }

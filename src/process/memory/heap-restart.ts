@@ -1,4 +1,4 @@
-import { SEMI_SPACE_MIB } from "./memory-plan.ts";
+import { SEMI_SPACE_MIB } from "../../utils/heap-plan.ts";
 
 /**
  * This environment variable marks a process that has restarted itself with a heap limit, so that it
@@ -50,6 +50,11 @@ export function heapFlags(oldSpaceMib: number): readonly string[] {
   return [`--max-old-space-size=${oldSpaceMib}`, YOUNG_SPACE_FLAG];
 }
 
+/** Whether the size of the heap was given, by the user or by an earlier restart. */
+export function hasHeapFlag({ execArgv, env }: RestartHost): boolean {
+  return /--max[-_]old[-_]space[-_]size/.test([...execArgv, env["NODE_OPTIONS"]].join(" "));
+}
+
 /**
  * Replaces this process with a new run of its original command line, for example after its memory
  * limit has changed.
@@ -69,7 +74,7 @@ export function startAgain(host: RestartHost): void {
 }
 
 /**
- * Replaces this process with itself (same pid, same command line) and a heap of at most
+ * Replaces this process with itself (same pid, same command line) and a heap of
  * `oldSpaceMib`. V8 reads that limit only at its start. A child process would also do, but if its
  * parent were killed by SIGKILL it would live on with the database open.
  *

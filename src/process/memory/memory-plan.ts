@@ -1,8 +1,12 @@
+import { CLIENT_PRICES } from "../../grpc/client-prices.ts";
+import { assert } from "../../utils/assert.ts";
 import { MIB } from "../../utils/byte-units.ts";
+import { oldBytesFor, planHeap, YOUNG_BYTES } from "../../utils/heap-plan.ts";
+import { type ClientPlan, planClients } from "./client-plan.ts";
 
 /**
- * The share of the memory limit that is divided among the heap, caches and read responses. The rest
- * is for socket buffers, the runtime, the RocksDB binding's own structures and spikes.
+ * Caches and read responses get what the heap leaves of this share of the memory limit, but at least
+ * `CACHES_SHARE`. The rest is for socket buffers, the runtime, the RocksDB binding and spikes.
  */
 const PLANNED_SHARE = 0.7;
 /**
@@ -12,15 +16,13 @@ const CACHES_BYTES_MIN = 24 * MIB;
 /** The most memory for memtables and caches. More is useless for the data that one node holds. */
 const CACHES_BYTES_MAX = 768 * MIB;
 /**
- * If V8's heap limit is too large for the node's memory limit, the process restarts with a smaller
- * heap. At least this share of the memory budget is then left outside the heap, for caches and read
- * responses.
+ * Caches and read responses get this share of the memory limit even beside a heap of the planned
+ * size. A part of such a heap always stays free, so it does not count in full.
  */
-const CACHES_SHARE = 0.3;
-/**
- * The share of the memory limit for read responses in flight. At the smallest allowed memory limit,
- * this is what is left after the heap and the caches have got their minimum.
- */
+const CACHES_SHARE = 0.21;
+/** Leases may take this share of the heap's room for data and young objects. */
+const LEASES_SHARE = 0.2;
+/** The share of the memory limit for read responses in flight. */
 const RANGES_SHARE = 0.07;
 /**
  * The most memory for read responses in flight. More brings no benefit, because reads are computed
@@ -44,19 +46,6 @@ const RANGE_ANSWER_BYTES_MAX = 16 * MIB;
  * the header.
  */
 const ANSWER_OVERHEAD_BYTES = 64 * 1024;
-/**
- * The size of each of V8's semi-spaces, which hold young objects. In a container, Node.js chooses
- * only a few MiB. Requests that wait for their commit do not fit into that, and collecting them
- * costs a tenth of the CPU of a leader with 1,000 clients.
- */
-export const SEMI_SPACE_MIB = 16;
-/**
- * The memory for V8's young generation. V8's heap limit is --max-old-space-size plus three
- * semi-spaces, the areas that hold young objects.
- */
-const YOUNG_BYTES: number = 3 * SEMI_SPACE_MIB * MIB;
-/** The smallest size of V8's old space. With less, a loaded node collects garbage all the time. */
-const OLD_BYTES_MIN = 48 * MIB;
 
 /** The smallest memory limit with which a node can run. */
 export const MEMORY_LIMIT_MIB_MIN = 192;
@@ -80,6 +69,9 @@ export interface MemoryPlan {
   readonly recordCacheBytes: number;
   /** The memory for read responses. It is reserved before a read and released after sending. */
   readonly rangeBytes: number;
+  readonly clients: ClientPlan;
+  /** The most leases that this member lets the cluster have. */
+  readonly leasesMax: number;
 }
 
 /** How the memory for read responses (`MemoryPlan.rangeBytes`) is divided among kinds of reads. */
@@ -109,16 +101,20 @@ export type MemoryPlanResult =
    * `plan` is the best division of memory that is possible without a restart.
    */
   | { readonly kind: "heapTooLarge"; readonly oldSpaceMib: number; readonly plan: MemoryPlan }
+  /** The heap holds fewer clients than the memory limit allows. A restart is optional. */
+  | { readonly kind: "heapTooSmall"; readonly oldSpaceMib: number; readonly plan: MemoryPlan }
   /** No node can run with this memory limit. `problem` explains that to the user. */
   | { readonly kind: "limitTooSmall"; readonly problem: string };
 
 /**
- * Divides the memory so that heap, memtables, caches and read responses together stay below 70 % of
- * the limit. Memtables take some of the rest if RocksDB cannot flush them in time.
+ * Divides the memory among the heap, memtables, caches and read responses. `heapLimitBytes` is V8's
+ * real limit, or 0 if the heap does not count, because another program embeds the member.
  */
 export function planMemory(facts: {
   readonly limitBytes: number;
   readonly heapLimitBytes: number;
+  /** The old space of the program that embeds the member. Its clients' objects are in there. */
+  readonly sharedOldBytes?: number;
 }): MemoryPlanResult {
   const { limitBytes, heapLimitBytes } = facts;
   if (limitBytes < MEMORY_LIMIT_MIB_MIN * MIB) {
@@ -127,29 +123,39 @@ export function planMemory(facts: {
       problem: `a memory limit of ${toMib(limitBytes)} MiB is too small for a node: at least ${MEMORY_LIMIT_MIB_MIN} MiB are needed`,
     };
   }
-  const budgetBytes = Math.floor(limitBytes * PLANNED_SHARE);
+  const plannedBytes = oldBytesFor(limitBytes);
+  const oldBytes = heapLimitBytes - YOUNG_BYTES;
+  const { clientBytes, dataBytes } = planHeap(
+    facts.sharedOldBytes ?? Math.min(oldBytes, plannedBytes),
+  );
   const rangeBytes = Math.min(RANGES_BYTES_MAX, Math.floor(limitBytes * RANGES_SHARE));
-  const restBytes = budgetBytes - heapLimitBytes - rangeBytes;
-  if (restBytes < CACHES_BYTES_MIN) {
-    const besideHeapBytes = Math.max(
-      CACHES_BYTES_MIN + rangeBytes,
-      Math.floor(budgetBytes * CACHES_SHARE),
-    );
-    const oldBytes = Math.max(OLD_BYTES_MIN, budgetBytes - besideHeapBytes - YOUNG_BYTES);
-    return {
-      kind: "heapTooLarge",
-      oldSpaceMib: toMib(oldBytes),
-      plan: shareCaches(CACHES_BYTES_MIN, { limitBytes, heapBytes: heapLimitBytes, rangeBytes }),
-    };
-  }
-  return {
-    kind: "plan",
-    plan: shareCaches(Math.min(restBytes, CACHES_BYTES_MAX), {
-      limitBytes,
-      heapBytes: heapLimitBytes,
-      rangeBytes,
-    }),
+  const parts = {
+    limitBytes,
+    heapBytes: heapLimitBytes,
+    rangeBytes,
+    clients: planClients({ limitBytes, clientBytes }),
+    leasesMax: Math.floor((LEASES_SHARE * (dataBytes + YOUNG_BYTES)) / CLIENT_PRICES.lease),
   };
+  const oldSpaceMib = toMib(plannedBytes);
+  if (oldBytes > plannedBytes) {
+    return { kind: "heapTooLarge", oldSpaceMib, plan: shareCaches(CACHES_BYTES_MIN, parts) };
+  }
+  const besideHeapBytes = Math.max(
+    limitBytes * CACHES_SHARE,
+    limitBytes * PLANNED_SHARE - heapLimitBytes,
+  );
+  const cachesBytes = Math.max(CACHES_BYTES_MIN, Math.floor(besideHeapBytes - rangeBytes));
+  const plan = shareCaches(Math.min(cachesBytes, CACHES_BYTES_MAX), parts);
+  return oldBytes < plannedBytes
+    ? { kind: "heapTooSmall", oldSpaceMib, plan }
+    : { kind: "plan", plan };
+}
+
+/** Returns the plan of a member that has restarted with the heap that suits its memory limit. */
+export function planForLimit(limitBytes: number): MemoryPlan {
+  const result = planMemory({ limitBytes, heapLimitBytes: oldBytesFor(limitBytes) + YOUNG_BYTES });
+  assert(result.kind === "plan", "the planned heap suits its own limit");
+  return result.plan;
 }
 
 /**
@@ -186,7 +192,7 @@ export function shareRangeBytes(facts: {
 
 function shareCaches(
   cachesBytes: number,
-  rest: Pick<MemoryPlan, "limitBytes" | "heapBytes" | "rangeBytes">,
+  rest: Pick<MemoryPlan, "limitBytes" | "heapBytes" | "rangeBytes" | "clients" | "leasesMax">,
 ): MemoryPlan {
   const entryWindowBytes = Math.floor(cachesBytes * 0.15);
   // The cache of recent key-value records serves puts, which need the key's previous record, and

@@ -5,10 +5,10 @@ import type { Logger } from "../../utils/logger.ts";
 import {
   planConnections,
   planOtherConnections,
-  planTlsConnections,
   readOpenFilesMax,
 } from "../../utils/connection-limit.ts";
 import { OpenFilesWatch, WATCHED_FILES_MAX } from "../../utils/open-files.ts";
+import type { ClientMemory } from "../../grpc/client-memory.ts";
 import type { ConnectionSharesDependencies } from "../../grpc/connection-shares.ts";
 import { GrpcFront } from "../../grpc/grpc-front.ts";
 import type { HttpService } from "../../grpc/http/http-exchange.ts";
@@ -17,6 +17,7 @@ import type { RetiredTokens } from "../../grpc/retired-credentials.ts";
 import type { Revocations } from "../../grpc/revoked-connections.ts";
 import type { Entrance, EntranceOptions } from "../../tls/entrance.ts";
 import type { NodeTls } from "../../tls/node-tls.ts";
+import type { ClientPlan } from "../memory/client-plan.ts";
 import { ClientPort } from "./client-port.ts";
 import { HttpServer } from "./http-server.ts";
 import type { NodeProcessOptions } from "../options.ts";
@@ -57,10 +58,8 @@ export interface PortsDependencies {
    * limit of the same size.
    */
   readonly clientRequestsBytesMax: number;
-  /**
-   * The process's memory limit, from which the default limits on client connections are derived.
-   */
-  readonly memoryLimitBytes: number;
+  readonly clientPlan: ClientPlan;
+  readonly clients: ClientMemory;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -108,10 +107,10 @@ export class Ports {
     this.#dependencies = dependencies;
     const names = dependencies.services.client.map((service) => service.name);
     this.#health = new GrpcHealth(["", ...names]);
-    const { metrics, memoryLimitBytes, revocations } = dependencies;
+    const { metrics, clientPlan, clients, sharing, revocations } = dependencies;
     const openFilesMax = readOpenFilesMax();
-    const facts = { memoryLimitBytes, openFilesMax, configuredMax: options.limits.connectionsMax };
-    const clientConnectionsMax = planConnections(facts);
+    const facts = { openFilesMax, configuredMax: options.limits.connectionsMax };
+    const clientConnectionsMax = planConnections(facts, clientPlan);
     const connectionsMax = planOtherConnections(facts);
     const openFiles =
       openFilesMax === null || openFilesMax > WATCHED_FILES_MAX
@@ -132,7 +131,7 @@ export class Ports {
     const entrances = {
       client: entranceOf({
         port: "client",
-        connectionsMax: options.limits.connectionsMax ?? planTlsConnections({ memoryLimitBytes }),
+        connectionsMax: clientPlan.tlsConnectionsMax,
       }),
       admin: entranceOf({ port: "admin" }),
       peer: entranceOf({ port: "peer" }),
@@ -161,7 +160,7 @@ export class Ports {
         {
           services: dependencies.services[port],
           ...(port === "client"
-            ? { http: dependencies.clientHttp, sharing: dependencies.sharing, revocations }
+            ? { http: dependencies.clientHttp, sharing, clients, revocations }
             : {}),
           entrance: entrances[port],
           retiredTokens: dependencies.retiredTokens,

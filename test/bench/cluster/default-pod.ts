@@ -12,6 +12,7 @@ import { isJsonObject, quantityValue } from "../../../src/operator/crd/schema.ts
 import { heapFlags } from "../../../src/process/memory/heap-restart.ts";
 import { parseManifest } from "../../../src/operator/crd/spec.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { oldBytesFor } from "../../../src/utils/heap-plan.ts";
 
 /** Of a pod without a limit, which would plan with all memory of whatever machine it is on. */
 const MEMORY_MIB_WITHOUT_LIMIT = 1024;
@@ -46,6 +47,9 @@ export function defaultPod(spec: object = {}, program: string | null = null): De
   }
   const memoryBytes = quantityValue(cluster.spec.resources.limits?.["memory"]);
   const memoryMib = memoryBytes === null ? MEMORY_MIB_WITHOUT_LIMIT : Math.floor(memoryBytes / MIB);
+  // This build replaces the heap that it finds in a container, and earlier ones kept it.
+  const heap =
+    program === null ? heapFlags(oldBytesFor(memoryMib * MIB) / MIB) : heapFlagsIn(memoryMib);
   const own = literalsOf(container["env"]);
   return {
     args: [...withoutPlace(container.args ?? []), `--memory-limit-mb=${memoryMib}`],
@@ -53,7 +57,7 @@ export function defaultPod(spec: object = {}, program: string | null = null): De
       ...imageEnvironment(program),
       ...own,
       // The pod's own come last, and win.
-      NODE_OPTIONS: [...heapFlagsIn(memoryMib), own["NODE_OPTIONS"] ?? ""].join(" ").trim(),
+      NODE_OPTIONS: [...heap, own["NODE_OPTIONS"] ?? ""].join(" ").trim(),
     },
     memoryMib,
     historyBounds: compactionOfNewCluster(cluster.spec),
@@ -75,7 +79,7 @@ export function imageEnvironment(program: string | null = null): Readonly<Record
 }
 
 /**
- * The heap that `raft-node` has where a container has this limit: Node.js takes half of it for old
+ * The heap with which `raft-node` starts where a container has this limit: Node.js takes half of it for old
  * objects. Here it sees the whole machine, and would take more.
  */
 export function heapFlagsIn(memoryMib: number): readonly string[] {

@@ -4,6 +4,7 @@ import { AdminToken } from "../../../src/api/admin-token.ts";
 import { initialClusterState } from "../../../src/node.ts";
 import { AbandonedClusters } from "../../../src/process/identity/abandoned-clusters.ts";
 import { kindOf } from "../../../src/process/machines/choose-kind.ts";
+import { planForLimit } from "../../../src/process/memory/memory-plan.ts";
 import { NodeProcess } from "../../../src/process/node-process.ts";
 import { type NodeProcessOptions, parseNodeOptions } from "../../../src/process/options.ts";
 import {
@@ -68,14 +69,7 @@ async function startInProcess(
       { adminTokenFile: join(folder, "token"), dataDir: dataFolder(folder) },
       { clock, logger: SILENT_LOGGER },
     ),
-    memory: {
-      limitBytes: 1024 * MIB,
-      heapBytes: 512 * MIB,
-      databaseBytes: 64 * MIB,
-      entryWindowBytes: 16 * MIB,
-      recordCacheBytes: 8 * MIB,
-      rangeBytes: 64 * MIB,
-    },
+    memory: planForLimit(1024 * MIB),
     memoryLimitBytes: () => 1024 * MIB,
     clock,
     logger: SILENT_LOGGER,

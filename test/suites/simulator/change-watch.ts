@@ -1,3 +1,4 @@
+import { FairBudget } from "../../../src/fairness/fair-budget.ts";
 import { AFTER_ALL_KEYS } from "../../../src/utils/range-tree.ts";
 import { isPending, type Watch, WatchHub } from "../../../src/api/watch/watch-hub.ts";
 import { CLUSTER_PARTY } from "../../../src/fairness/party.ts";
@@ -31,17 +32,21 @@ export class ChangeWatch {
 
   /** A member begins to serve. */
   follow(life: Life, machine: KvStateMachine): void {
+    const fairness = { clock: life.clock, report: () => undefined };
     const hub = new WatchHub(
       {
         historyBytesMax: HISTORY_BYTES,
         messagesBytesMax: MESSAGES_BYTES,
-        watchesBytesMax: MESSAGES_BYTES,
         fragmentBytesMax: MESSAGES_BYTES,
       },
       // Nothing is scheduled, so a run is the same with and without watches.
       {
         machine,
-        fairness: { clock: life.clock, report: () => undefined },
+        fairness,
+        clients: new FairBudget(
+          { name: "clients", unit: "bytes", capacity: MESSAGES_BYTES },
+          fairness,
+        ),
         yieldToIo: () => Promise.resolve(),
       },
     );

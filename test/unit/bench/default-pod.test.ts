@@ -35,7 +35,10 @@ describe("the pod that the bench measures", () => {
     const checkout = await createTempFolder("bench-checkout-");
     onTestFinished(() => rm(checkout, { recursive: true }));
     const program = join(checkout, "dist/cli/raft-node.js");
-    expect(defaultPod({}, program).environment).toEqual(defaultPod().environment);
+    expect(defaultPod({}, program).environment).toEqual({
+      ...defaultPod().environment,
+      NODE_OPTIONS: heapFlagsIn(1024).join(" "),
+    });
 
     await writeFile(join(checkout, "Dockerfile"), "FROM scratch\nENV MALLOC_ARENA_MAX=7\n");
 

@@ -53,13 +53,13 @@ it("spreads a burst over several iterations, and keeps the order and the bodies 
   await ann.feed(burst(100));
   await ann.feed(burst(100, 100));
   expect(ann.requests).toHaveLength(1 + CALLS_PER_ITERATION);
-  expect(ann.memory.bytes).toBe(burst(100).length);
+  expect(ann.heldBytes).toBe(burst(100).length);
   await pass(1);
   expect(ann.requests).toHaveLength(1 + 2 * CALLS_PER_ITERATION);
   await pass(200 / CALLS_PER_ITERATION);
 
   expect(ann.requests.map(({ body }) => body[0])).toEqual([...Array(200).keys()]);
-  expect(ann.memory.bytes).toBe(0);
+  expect(ann.heldBytes).toBe(0);
 });
 
 it("gives all connections of a user one allowance, and does not delay another user", async () => {
@@ -85,5 +85,5 @@ it("drops the rest of a burst when its connection closes", async () => {
   await pass(2);
 
   expect(ann.requests).toHaveLength(1 + CALLS_PER_ITERATION);
-  expect(ann.memory.bytes).toBe(0);
+  expect(ann.heldBytes).toBe(0);
 });

@@ -101,7 +101,7 @@ describe("a test cluster", () => {
     await expect(client.length(large)).rejects.toThrow("at most 1572864 bytes");
     expect(await other.length(large)).toBe(large.length);
     await expect(other.query.repeat(7_000_000)).rejects.toThrow("more than 6291456 bytes");
-    await expect(client.query.repeat(40_000_000)).rejects.toThrow("more than 38797312 bytes");
+    await expect(client.query.repeat(46_000_000)).rejects.toThrow("more than 45088768 bytes");
     await expect(client.watch.echo("a".repeat(17_000)).next()).rejects.toThrow("at most 16384");
     await expect(hurried.query.endless()).rejects.toThrow("took longer than 0.05 s");
   });

@@ -4,13 +4,11 @@ import {
   limitConnections,
   planConnections,
   planOtherConnections,
-  planTlsConnections,
   readOpenFilesMax,
 } from "../../../src/utils/connection-limit.ts";
 import { listen } from "../../../src/utils/listen.ts";
 import { type Logger, SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { ManualClock } from "../../support/manual-clock.ts";
-import { MIB } from "../../../src/utils/byte-units.ts";
 
 const cleanups: (() => void)[] = [];
 afterEach(() => {
@@ -21,36 +19,22 @@ afterEach(() => {
 
 describe("how many clients may be connected", () => {
   it.each([
-    ["the smallest node", 192, 1_000_000, 2000],
-    ["a node of 1 GiB", 1024, 1_000_000, 8738],
-    ["a node that may open few files", 16_384, 20_000, 10_000],
-    ["a node that may open very few files", 16_384, 1024, 512],
-    ["a node whose files are not known", 16_384, null, 2000],
-  ])("follows from the memory of %s", (_name, limitMib, openFilesMax, expected) => {
-    const memoryLimitBytes = limitMib * MIB;
-
-    expect(planConnections({ memoryLimitBytes, openFilesMax })).toBe(expected);
-  });
-
-  it.each([
     { openFilesMax: 256, configuredMax: null, client: 128, other: 16 },
     { openFilesMax: 1024, configuredMax: null, client: 512, other: 32 },
     { openFilesMax: 1024, configuredMax: 5000, client: 768, other: 32 },
     { openFilesMax: 1024, configuredMax: 10, client: 10, other: 10 },
-    { openFilesMax: 65_536, configuredMax: null, client: 8738, other: 2000 },
+    { openFilesMax: 65_536, configuredMax: null, client: 8000, other: 2000 },
+    { openFilesMax: null, configuredMax: null, client: 8000, other: 2000 },
+    { openFilesMax: Infinity, configuredMax: 50_000, client: 12_000, other: 50_000 },
     { openFilesMax: Infinity, configuredMax: 5000, client: 5000, other: 5000 },
     { openFilesMax: null, configuredMax: 5000, client: 5000, other: 5000 },
   ])("fits all ports into $openFilesMax files if $configuredMax are configured", (row) => {
-    const facts = { ...row, memoryLimitBytes: 1024 * MIB };
+    const byMemory = { connectionsMax: 8000, configuredConnectionsMax: 12_000 };
 
-    expect([planConnections(facts), planOtherConnections(facts)]).toEqual([row.client, row.other]);
-  });
-
-  it.each([
-    [192, 2000],
-    [1024, 5679],
-  ])("is lower for TLS, but not below the default: with %i MiB, %i", (limitMib, expected) => {
-    expect(planTlsConnections({ memoryLimitBytes: limitMib * MIB })).toBe(expected);
+    expect([planConnections(row, byMemory), planOtherConnections(row)]).toEqual([
+      row.client,
+      row.other,
+    ]);
   });
 
   it.skipIf(process.platform !== "linux")("knows how many files may be open (needs Linux)", () => {

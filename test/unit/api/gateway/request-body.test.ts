@@ -32,6 +32,7 @@ function exchangeOf(pieces: readonly string[], length: number | null = null): Ht
 
 function callsWith(options: { readonly bytesMax?: number } = {}): LocalCalls {
   return {
+    refusal: null,
     identity: null,
     messageBytesMax: 3000,
     requestMemory: new RequestMemory({ bytesMax: options.bytesMax ?? 1_000_000 }),

@@ -9,7 +9,7 @@ import { LockDriver } from "./lock-driver.ts";
 
 const NO_MEMORY = {
   code: RPC_CODE.RESOURCE_EXHAUSTED,
-  message: expect.stringContaining("needs more of this member's memory for watches") as string,
+  message: expect.stringContaining("needs more of this member's memory for clients") as string,
 };
 
 /** Counts the reads of the store, their rows, the events that are read, and the calls that wake. */

@@ -19,6 +19,7 @@ import {
   callUnary,
   FAKE_STATUS,
   fakeContext,
+  fakeClientMemory,
   fakeFairness,
   fakeNode,
 } from "../../../support/service-fakes.ts";
@@ -109,8 +110,12 @@ export class LockDriver {
       ),
       clock,
       hubs: new WatchHubs(
-        { historyBytesMax: MIB, messagesBytesMax: MIB, watchesBytesMax, fragmentBytesMax: MIB },
-        { fairness: fakeFairness(clock), yieldToIo },
+        { historyBytesMax: MIB, messagesBytesMax: MIB, fragmentBytesMax: MIB },
+        {
+          fairness: fakeFairness(clock),
+          clients: fakeClientMemory(clock, watchesBytesMax),
+          yieldToIo,
+        },
       ),
     };
     const rangeBudget = new FairBudget(

@@ -12,7 +12,7 @@ import { fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
 const CAPACITY = 100_000;
 
 /** A member whose only query returns as many bytes as its request says. */
-function startMember({ countMax = 100, capacity = CAPACITY } = {}) {
+function startMember({ capacity = CAPACITY } = {}) {
   const clock = new ManualClock();
   const status = { applied: 1, serving: { kind: "serving" }, leader: 1 as number | null };
   const follow: RowInspection["follow"] = (request) => ({
@@ -27,10 +27,7 @@ function startMember({ countMax = 100, capacity = CAPACITY } = {}) {
     { name: "memory", unit: "bytes", capacity },
     fakeFairness(clock),
   );
-  const streams = new LiveQueryStreams(
-    { requestTimeoutMs: 1000, countMax },
-    { access, clock, liveBudget },
-  );
+  const streams = new LiveQueryStreams({ requestTimeoutMs: 1000 }, { access, clock, liveBudget });
   const settle = async (): Promise<void> => {
     for (let round = 0; round < 5; round += 1) {
       await yieldToIo();
@@ -51,18 +48,6 @@ function startMember({ countMax = 100, capacity = CAPACITY } = {}) {
   };
   return { clock, status, liveBudget, open, settle };
 }
-
-it("counts a failed live query until its client has read the last result", async () => {
-  const { clock, status, open } = startMember({ countMax: 1 });
-  const unread = await open(1000);
-  status.leader = null;
-  clock.advance(4000);
-  status.leader = 1;
-
-  expect((await open(1)).outcome).toContain("already has 1 live queries");
-  await expect(unread.results.next()).rejects.toThrow("knows no leader");
-  expect((await open(1)).outcome).toBe("answered");
-});
 
 it("delays only large results while unread ones fill the memory", async () => {
   const { liveBudget, open, settle } = startMember();

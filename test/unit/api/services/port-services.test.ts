@@ -19,7 +19,13 @@ import type { Caller } from "../../../../src/model/caller.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { fakeTracing } from "../../../support/fake-tracing.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
-import { callUnary, fakeContext, fakeNode, fakeFairness } from "../../../support/service-fakes.ts";
+import {
+  callUnary,
+  fakeContext,
+  fakeNode,
+  fakeClientMemory,
+  fakeFairness,
+} from "../../../support/service-fakes.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { KvDriver } from "../../../support/kv-driver.ts";
 
@@ -75,8 +81,8 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
     keyAnswerBytesMax: 100,
     rangeReadBytesMax: 100,
     hubs: new WatchHubs(
-      { historyBytesMax: 1, messagesBytesMax: 1, watchesBytesMax: 1, fragmentBytesMax: 1 },
-      { fairness: fakeFairness(clock), yieldToIo },
+      { historyBytesMax: 1, messagesBytesMax: 1, fragmentBytesMax: 1 },
+      { fairness: fakeFairness(clock), clients: fakeClientMemory(clock, 1), yieldToIo },
     ),
     anonymousCalls: new AnonymousCalls(),
     meters: { of: () => null, partyOf: () => null, valueBytes: () => 0 },

@@ -27,25 +27,22 @@ async function fill(
 
 it("gives all clients without a login one small allowance", async () => {
   const watch = await WatchDriver.create({ watchesBytesMax: 16 * 12 * KIB });
-  expect((await fill(watch, GUESTS)).count).toBe(1);
+  expect((await fill(watch, GUESTS)).count).toBe(11);
 
-  await expect(watch.open(fakeContext({ party: GUESTS })).next()).rejects.toMatchObject({
-    code: RPC_CODE.UNAVAILABLE,
-    message: expect.stringMatching(/not logged in .*: log in$/),
-  });
+  expect((await fill(watch, GUESTS)).count).toBe(0);
   expect((await fill(watch, QUIET)).count).toBeGreaterThan(100);
 });
 
 it("takes memory back from the user that holds the most, and says why", async () => {
   const watch = await WatchDriver.create({ watchesBytesMax: 500 * KIB });
   const busy = await fill(watch, BUSY);
-  expect(busy.count).toBe(388);
+  expect(busy.count).toBe(398);
   expect(busy.refusal).toContain("the share of busy is used up");
 
   const quiet = await fill(watch, QUIET);
-  expect(quiet.count).toBe(388);
+  expect(quiet.count).toBe(398);
   // The watches are gone although their client has not read the error yet.
-  expect(watch.hubs.counts?.all).toBe(388);
+  expect(watch.hubs.counts?.all).toBe(398);
   await expect(busy.client.next()).rejects.toMatchObject({
     code: RPC_CODE.UNAVAILABLE,
     message: expect.stringContaining("busy held the largest part of this member's memory"),
@@ -56,7 +53,7 @@ it("never takes memory back from the cluster", async () => {
   const watch = await WatchDriver.create({ watchesBytesMax: 100 * KIB });
   const { count } = await fill(watch, CLUSTER_PARTY);
 
-  await expect(watch.open(fakeContext({ party: QUIET })).next()).rejects.toThrow("too many");
+  expect(await fill(watch, QUIET)).toMatchObject({ count: 0 });
   expect(watch.hubs.counts?.all).toBe(count);
 });
 

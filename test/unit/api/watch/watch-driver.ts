@@ -16,16 +16,18 @@ import {
   FAKE_STATUS,
   type FakeContext,
   fakeContext,
+  fakeClientMemory,
   fakeFairness,
 } from "../../../support/service-fakes.ts";
 import { StoredKv } from "../../../support/stored-kv.ts";
 import { WatchClient } from "../../../support/watch-client.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
 
+type DriverOptions = Partial<WatchHubOptions & { readonly watchesBytesMax: number }>;
+
 const OPTIONS: WatchHubOptions = {
   historyBytesMax: 4 * MIB,
   messagesBytesMax: 4 * MIB,
-  watchesBytesMax: 4 * MIB,
   fragmentBytesMax: MIB,
 };
 
@@ -44,13 +46,17 @@ export class WatchDriver {
   failure: Error | null = null;
   status: Partial<NodeStatus> = {};
 
-  private constructor(options: Partial<WatchHubOptions>, kv: StoredKv) {
+  private constructor(options: DriverOptions, kv: StoredKv) {
     this.kv = kv;
     const { clock } = this;
     this.meters = new UserMeters({ fairness: fakeFairness(clock), machine: () => kv.machine });
     this.hubs = new WatchHubs(
       { ...OPTIONS, ...options },
-      { fairness: fakeFairness(clock), yieldToIo },
+      {
+        fairness: fakeFairness(clock),
+        clients: fakeClientMemory(clock, options.watchesBytesMax ?? 4 * MIB),
+        yieldToIo,
+      },
     );
     const status = (): NodeStatus => ({ ...FAKE_STATUS, ...this.status });
     this.service = createWatchService({
@@ -66,7 +72,7 @@ export class WatchDriver {
 
   /** Closes by itself after the test. */
   static async create(
-    options: Partial<WatchHubOptions> = {},
+    options: DriverOptions = {},
     formats: { isNewest?: boolean } = {},
   ): Promise<WatchDriver> {
     const kv = await StoredKv.create(formats);

@@ -291,7 +291,7 @@ describe("etcdserverpb.Watch", () => {
   );
 
   it("refuses watches beyond its memory, until others are gone", async () => {
-    const watch = await WatchDriver.create({ watchesBytesMax: 14_000 });
+    const watch = await WatchDriver.create({ watchesBytesMax: 3500 });
     const client = watch.open();
     for (const key of ["a", "b", "c", "d"]) {
       client.create({ key });
@@ -302,12 +302,10 @@ describe("etcdserverpb.Watch", () => {
     client.cancel(0);
     client.create({ key: "d" });
     expect(await client.take(2)).toEqual(["0 r1 canceled", "3 r1 created"]);
-    await expect(watch.open().next()).rejects.toMatchObject({
-      code: RPC_CODE.UNAVAILABLE,
-      message: expect.stringContaining("use another member"),
-    });
-    await client.leave();
     const other = watch.open();
+    other.create({ key: "a" });
+    expect(await other.next()).toContain("use another member");
+    await client.leave();
     other.create({ key: "a" });
     expect(await other.next()).toBe("0 r1 created");
   });

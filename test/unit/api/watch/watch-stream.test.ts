@@ -11,7 +11,7 @@ import { WatchStream } from "../../../../src/api/watch/watch-stream.ts";
 import { etcdserverpb } from "../../../../src/gen/proto.js";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
-import { fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
+import { fakeContext, fakeClientMemory, fakeFairness } from "../../../support/service-fakes.ts";
 import { pullWritten } from "../../../support/watch-client.ts";
 
 const { WatchRequest, WatchResponse } = etcdserverpb;
@@ -35,7 +35,7 @@ function hubWith(answers: ReturnType<WatchHub["read"]>[]): WatchHub {
     gate: new DeliveryGate({ bytesMax: 1024 * 1024 }, { fairness, yieldToIo }),
     revision: REVISION - 1,
     compactedRevision: 0,
-    memory: new WatchMemory({ bytesMax: 1024 * 1024 }, fairness),
+    memory: new WatchMemory(fakeClientMemory(fairness.clock, 1024 * 1024)),
     firstToRead: (_range, startRevision) => startRevision,
     add: (watch) => {
       watch.last = REVISION;

@@ -8,7 +8,6 @@ import type {
 import { FRAME, PREFACE } from "../../../../src/grpc/http2/protocol.ts";
 import type { RequestHeaders } from "../../../../src/grpc/http2/request-headers.ts";
 import { SlabPool } from "../../../../src/grpc/http2/slab-pool.ts";
-import { RequestMemory } from "../../../../src/grpc/request-memory.ts";
 import { DeadlineTimers } from "../../../../src/utils/deadline.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
@@ -156,7 +155,7 @@ export class TestRequest implements Http2StreamListener {
 
 interface TestConnectionOptions {
   readonly streamsMax?: number;
-  readonly memory?: RequestMemory;
+  readonly isMemoryShort?: boolean;
   readonly mayContinue?: (resume: () => void) => boolean;
 }
 
@@ -166,11 +165,11 @@ export class TestConnection {
   readonly clock: ManualClock = new ManualClock();
   readonly requests: TestRequest[] = [];
   readonly connection: Http2Connection;
-  readonly memory: RequestMemory;
+  /** What the connection has last said that it holds. */
+  heldBytes = 0;
   onRequest: (request: TestRequest) => void = () => undefined;
 
   constructor(options: TestConnectionOptions = {}) {
-    this.memory = options.memory ?? new RequestMemory({ bytesMax: 1_000_000 });
     this.connection = new Http2Connection(
       { streamsMax: options.streamsMax ?? 10, peerName: "test" },
       {
@@ -178,7 +177,10 @@ export class TestConnection {
         clock: this.clock,
         timers: new DeadlineTimers({ stepMs: 20 }, { clock: this.clock }),
         slabs: new SlabPool(),
-        memory: this.memory,
+        hold: (bytes) => {
+          this.heldBytes = bytes;
+          return options.isMemoryShort !== true;
+        },
         logger: SILENT_LOGGER,
         mayContinue: options.mayContinue,
         onRequest: (stream, headers) => {

@@ -1,43 +1,67 @@
 import { describe, expect, it } from "vitest";
+import { capacityOf } from "../../../../src/process/memory/client-plan.ts";
 import {
   memoryLimit,
+  planForLimit,
   planMemory,
   shareRangeBytes,
   whyPlanAgain,
 } from "../../../../src/process/memory/memory-plan.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
+import { planHeap, YOUNG_BYTES } from "../../../../src/utils/heap-plan.ts";
 
 describe("memory plan", () => {
-  it.each([
-    [256, 131],
-    [512, 260],
-    [1024, 520],
-    [24_000, 4144],
-  ])("keeps heap and caches of a %i MiB limit under 70 %%", (limitMib, heapMib) => {
-    const result = planMemory({ limitBytes: limitMib * MIB, heapLimitBytes: heapMib * MIB });
+  it.each([192, 256, 512, 1024, 8192])("stays within a limit of %i MiB", (limitMib) => {
+    const plan = planForLimit(limitMib * MIB);
 
-    expect(result.kind).toBe("plan");
-    if (result.kind === "plan") {
-      const { heapBytes, databaseBytes, entryWindowBytes, recordCacheBytes, rangeBytes } =
-        result.plan;
-      const planned = heapBytes + databaseBytes + entryWindowBytes + recordCacheBytes + rangeBytes;
-      expect(planned).toBeLessThanOrEqual(0.7 * limitMib * MIB);
-      expect(databaseBytes).toBeGreaterThanOrEqual(8 * MIB);
-    }
+    const { guardBytes, callBytes, clientBytes } = planHeap(plan.heapBytes - YOUNG_BYTES);
+    const { databaseBytes, entryWindowBytes, recordCacheBytes, rangeBytes } = plan;
+    const planned = guardBytes + databaseBytes + entryWindowBytes + recordCacheBytes + rangeBytes;
+    expect(planned).toBeLessThanOrEqual(0.72 * limitMib * MIB);
+    expect(databaseBytes).toBeGreaterThanOrEqual(8 * MIB);
+    expect(plan.clients.bytesMax).toBe(clientBytes);
+    // An idle member has 20 to 22 MiB in its heap.
+    expect(22 * MIB + clientBytes + callBytes).toBeLessThanOrEqual(guardBytes);
   });
 
-  it.each([192, 256, 512])("says with which heap to start at a limit of %i MiB", (limitMib) => {
+  it.each([
+    { limitMib: 192, heapMib: 4144, kind: "heapTooLarge" },
+    { limitMib: 512, heapMib: 4144, kind: "heapTooLarge" },
+    { limitMib: 1024, heapMib: 560, kind: "heapTooSmall" },
+  ])("says with which heap to start at a limit of $limitMib MiB", ({ limitMib, heapMib, kind }) => {
     const limitBytes = limitMib * MIB;
+    const oldSpaceMib = (planForLimit(limitBytes).heapBytes - YOUNG_BYTES) / MIB;
 
-    const result = planMemory({ limitBytes, heapLimitBytes: 4144 * MIB });
+    const result = planMemory({ limitBytes, heapLimitBytes: heapMib * MIB });
 
-    expect(result.kind).toBe("heapTooLarge");
-    if (result.kind === "heapTooLarge") {
-      // V8 adds three semi-spaces of 16 MiB.
-      const heapLimitBytes = (result.oldSpaceMib + 48) * MIB;
-      expect(planMemory({ limitBytes, heapLimitBytes }).kind).toBe("plan");
-      expect(result.plan.databaseBytes).toBeGreaterThanOrEqual(8 * MIB);
-    }
+    expect(result).toMatchObject({ kind, oldSpaceMib });
+  });
+
+  it("admits clients by the real heap, unless that exceeds the limit", () => {
+    const clientBytes = (oldMib: number): number => {
+      const result = planMemory({
+        limitBytes: 1024 * MIB,
+        heapLimitBytes: oldMib * MIB + YOUNG_BYTES,
+      });
+      return result.kind === "limitTooSmall" ? 0 : result.plan.clients.bytesMax;
+    };
+
+    expect(clientBytes(200)).toBe(planHeap(200 * MIB).clientBytes);
+    expect(clientBytes(4096)).toBe(planForLimit(1024 * MIB).clients.bytesMax);
+  });
+
+  // From 1,024 MiB, these are the figures of release 0.7.0.
+  it.each([
+    { limitMib: 256, clients: 1500, tlsClients: 750 },
+    { limitMib: 512, clients: 4000, tlsClients: 2000 },
+    { limitMib: 1024, clients: 7149, tlsClients: 5679 },
+    { limitMib: 2048, clients: 14_298, tlsClients: 11_359 },
+    { limitMib: 8192, clients: 57_195, tlsClients: 45_438 },
+  ])("has room for $clients clients in $limitMib MiB", ({ limitMib, clients, tlsClients }) => {
+    const capacity = capacityOf(planForLimit(limitMib * MIB).clients);
+
+    expect(capacity.clients).toBeGreaterThanOrEqual(clients);
+    expect(capacity.tlsClients).toBeGreaterThanOrEqual(tlsClients);
   });
 
   it.each([
