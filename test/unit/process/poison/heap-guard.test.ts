@@ -6,12 +6,6 @@ import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 
 const INTERRUPTED = new Error("the time limit has interrupted the call");
 
-vi.mock(import("../../../../src/state-machine/rows/interruptible.ts"), () => ({
-  waitForInterruption: () => {
-    throw INTERRUPTED;
-  },
-}));
-
 /** A member whose guard has its mark at 100 MiB, and promises 20 MiB. All sizes are in MiB. */
 function memberOf(own: number) {
   const sizes = { own, call: 0, buffers: 0, garbage: 0 };
@@ -30,6 +24,9 @@ function memberOf(own: number) {
   });
   /** Runs a call that adds `step` to one of the sizes before each of twenty checks. */
   const run = (grows: keyof typeof sizes, step: number): string => {
+    using _wait = vi.spyOn(Atomics, "wait").mockImplementation(() => {
+      throw INTERRUPTED;
+    });
     guard.begin();
     guard.next("a query", 1e9);
     try {
