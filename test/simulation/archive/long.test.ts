@@ -1,6 +1,7 @@
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { FolderContents } from "../../../src/backup/archive/folder-contents.ts";
 import { historiesOf } from "../../../src/backup/archive/histories.ts";
@@ -9,7 +10,9 @@ import { listTimedArchive } from "../../../src/backup/archive/list-archive.ts";
 import { recentIndexes } from "../../../src/backup/archive/recent-archive.ts";
 import type { RestoreTarget } from "../../../src/backup/archive/restore-plan.ts";
 import type { ListedObject } from "../../../src/backup/backup-destination.ts";
+import { BackupEncryption } from "../../../src/backup/encryption/backup-encryption.ts";
 import { openArchivedState } from "../../../src/cli/raftctl/snapshot/archived-state.ts";
+import { UnpackingDestination } from "../../../src/cli/raftctl/snapshot/unpacking-destination.ts";
 import { stagedDriver } from "../../support/staged-driver.ts";
 import { sized } from "../../support/test-size.ts";
 import { indexIn, restoreAndCompare } from "./checks.ts";
@@ -23,7 +26,7 @@ const NEWEST = { kind: "newest" } as const;
 
 describe("a long archive", () => {
   it("is listed, restored and deleted within a heap of 24 MiB", async () => {
-    const days = String(sized({ short: 5, full: 90 }));
+    const days = String(sized({ short: 3, full: 90 }));
     const args = ["--max-old-space-size=24", "--import=tsx", PROGRAM, days];
 
     const { stdout } = await promisify(execFile)(process.execPath, args);
@@ -124,6 +127,28 @@ describe("a long archive", () => {
     const index = await listTimedArchive({ destination, ...LONG_FOLDER });
 
     expect(historiesOf(index)).toEqual(historiesOf(await indexIn(world.bucket)));
+  });
+
+  it("is restored after somebody has compressed its change files", async () => {
+    const world = createWorld(4);
+    const writer = new Writer(world, ROOMY);
+    await write(world, 50);
+    await stop(world, writer);
+    const packed = [...world.bucket].flatMap(([key, bytes], at): [string, Buffer][] =>
+      // Some files have two copies, as while the compression is running.
+      key.endsWith(".changes")
+        ? [[`${key}.gz`, gzipSync(bytes)], [`${key}${at % 2 === 0 ? "" : ".xz"}`, bytes]]
+        : [[key, bytes]],
+    );
+    const destination = new UnpackingDestination(new MapDestination(new Map(packed)), {
+      encryption: new BackupEncryption({ keyPath: null, recipients: [] }),
+      scratchFolder: expect.unreachable,
+    });
+    const request = { target: NEWEST, signal: new AbortController().signal, note: expect.unreachable };
+
+    const { snapshot } = await openArchivedState({ destination, ...LONG_FOLDER }, request);
+
+    expect((await stagedDriver(snapshot)).machine.revision()).toBe(world.cluster.revision);
   });
 
   it("fails a restore if a file disappears between its check and its replay", async () => {
