@@ -246,6 +246,7 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
   "e2e-backups": [scenarios("backups", 30)],
   "e2e-buckets": [scenarios("buckets", 20, "azurite", "gcs")],
   "e2e-volumes": [scenarios("volumes", 25)],
+  "e2e-rollouts": [scenarios("rollouts", 25)],
   "e2e-operator": [scenarios("operator", 25)],
   "e2e-installation": [scenarios("installation", 25, "argocd")],
   "processors-x64": [step("x86-64", 35, npm("processors x64"), "compiler", "strace")],

@@ -73,6 +73,7 @@ export const SLOW: readonly string[] = [
   "test/compliance/backup-destination.test.ts",
   "test/compliance/gcs-bucket.test.ts",
   "test/compliance/host-local.test.ts",
+  "test/unit/operator/reconcile/fleet.test.ts",
   "test/property/state-machine/leases-on-disk.test.ts",
   "test/simulation/archive/archive.test.ts",
   "test/simulation/archive/timelines.test.ts",

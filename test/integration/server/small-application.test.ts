@@ -327,7 +327,7 @@ describe("a member with 256 MiB and a definition", () => {
 
     // A client reports the refusal when it times out. Any other timeout only means a slow machine.
     let started = 0;
-    for (let outcome = ""; !outcome.includes("the most for its memory limit");) {
+    for (let outcome = ""; !outcome.includes("memory for clients");) {
       expect(started).toBeLessThan(10_000);
       const firsts = Array.from({ length: 100 }, () => follow((started += 1)));
       outcome = await outcomeOf(Promise.all(firsts).then(() => Buffer.of()));
