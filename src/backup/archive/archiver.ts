@@ -160,9 +160,8 @@ export class Archiver {
   }
 
   state(): ArchiveState {
-    const { timeline, index } = this.#known;
+    const { timeline, oldestSnapshot } = this.#known;
     const own = this.#ownHistory();
-    const [oldest] = index.snapshots.map(({ name }) => name).sort();
     const inherited = this.#hasBegunTimeline
       ? null
       : (timeline.periods.at(-1)?.untilRevision ?? null);
@@ -172,7 +171,7 @@ export class Archiver {
       revision: own === null ? inherited : own.restorableRevision,
       clusterRevision: this.#clusterRevision,
       bufferedBytes: this.#dependencies.buffer.bytes,
-      oldestKept: oldest ?? null,
+      oldestKept: oldestSnapshot,
     };
   }
 
@@ -296,7 +295,9 @@ export class Archiver {
     // The files that wait for upload are noted before the archive's folder is listed, because a
     // file that is uploaded during the listing may be missing from the listing.
     const buffered = buffer.entries;
-    await this.#list();
+    if (!(await this.#known.listNewest(clock.now()))) {
+      await this.#list();
+    }
     const index = this.#known.indexWith(buffered);
     this.#lastTimeline = lastTimelineOf(index.files);
     const start = await findStart(index, this.#dependencies);
@@ -431,6 +432,10 @@ export class Archiver {
     let bases: BaseSnapshots | null = null;
     while (!signal.aborted) {
       const recorder = this.#recorder;
+      if (recorder !== null && this.#known.isPartial) {
+        // This does not wait for the cluster, since the status matters most while that is down.
+        await this.#retrying("list", signal, () => this.#list());
+      }
       if (recorder !== null && this.#clusterRevision !== null) {
         const own = (bases ??= new BaseSnapshots({
           ...this.#dependencies,

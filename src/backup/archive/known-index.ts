@@ -13,7 +13,7 @@ import { withCheckedTimes } from "./checked-times.ts";
 import { FolderContents } from "./folder-contents.ts";
 import { historiesOf, type History, historyOfRun, lacksSnapshot, reachesOf } from "./histories.ts";
 import { indexOf } from "./list-archive.ts";
-import { recentNames } from "./recent-archive.ts";
+import { recentIndexes, recentNames } from "./recent-archive.ts";
 import { containedIn } from "./spans.ts";
 import { type Timeline, timelineOf } from "./timeline.ts";
 
@@ -61,6 +61,17 @@ export class KnownIndex {
     return this.#derived.index;
   }
 
+  /** True until all files have been listed once. */
+  get isPartial(): boolean {
+    return this.#wholeListingMs === -Infinity;
+  }
+
+  /** The earliest name of a snapshot, or null if there is none or it is not known yet. */
+  get oldestSnapshot(): string | null {
+    const [oldest = null] = this.#listed.snapshots.map(({ name }) => name).sort();
+    return this.isPartial ? null : oldest;
+  }
+
   get timeline(): Timeline {
     this.#derived.timeline ??= timelineOf(historiesOf(this.index));
     return this.#derived.timeline;
@@ -90,6 +101,22 @@ export class KnownIndex {
       this.#derived.own = { run, history };
     }
     return this.#derived.own.history;
+  }
+
+  /**
+   * Lists enough of the folder to continue its newest history, and returns false if that takes a
+   * call of `list`. Listing a year takes minutes, in which no changes would be recorded.
+   *
+   * @throws BackupError
+   */
+  async listNewest(nowMs: number): Promise<boolean> {
+    const contents = await FolderContents.of(this.#folder);
+    for await (const part of recentIndexes(contents, { kind: "newest" }, nowMs)) {
+      this.#listed = part;
+      this.#derived = {};
+      return true;
+    }
+    return false;
   }
 
   /**

@@ -32,6 +32,7 @@ const LOOK_BACK = 1 / 16;
 export async function* recentIndexes(
   contents: FolderContents,
   target: RestoreTarget,
+  nowMs: number = Date.now(),
 ): AsyncGenerator<ArchiveIndex, void, void> {
   const beside = indexBeside([...contents.others.values()]);
   const [base, before, earlier] = contents.isLong ? basesBefore(beside, target) : [];
@@ -45,7 +46,7 @@ export async function* recentIndexes(
   for (const { oldest, before } of attempts) {
     const snapshots = snapshotsSince(beside, oldest);
     const after = firstName(snapshots, lookBack(oldest, before));
-    const index = withCheckedTimes(await indexOf(contents, { after }), Date.now());
+    const index = withCheckedTimes(await indexOf(contents, { after }), nowMs);
     const names = new Set(snapshots.map(({ name }) => name));
     const isRecent = (snapshot: string): boolean =>
       names.has(snapshot) || (parseSnapshotName(snapshot)?.timeMs ?? 0) >= begunMs(oldest);

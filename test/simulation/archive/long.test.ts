@@ -15,7 +15,7 @@ import { openArchivedState } from "../../../src/cli/raftctl/snapshot/archived-st
 import { UnpackingDestination } from "../../../src/cli/raftctl/snapshot/unpacking-destination.ts";
 import { stagedDriver } from "../../support/staged-driver.ts";
 import { sized } from "../../support/test-size.ts";
-import { indexIn, restoreAndCompare } from "./checks.ts";
+import { indexIn, restoreAndCompare, timelineIn } from "./checks.ts";
 import { DAY_MS, FILES_PER_DAY, LongBucket } from "./long-bucket.ts";
 import { createWorld, goBack, ROOMY, stop, write } from "./scenes.ts";
 import { MapDestination } from "./world.ts";
@@ -51,7 +51,9 @@ describe("a long archive", () => {
         const timeMs = destination.endMs - (kind === "time" ? 20_000 : 0);
         const target: RestoreTarget = { kind, timeMs, revision: 1 };
         const request = { target, signal: new AbortController().signal, note: expect.unreachable };
-        expect(await openArchivedState({ destination, key: "" }, request)).toMatchObject({ timeMs });
+        expect(await openArchivedState({ destination, key: "" }, request)).toMatchObject({
+          timeMs,
+        });
         return destination.pages;
       };
 
@@ -75,7 +77,11 @@ describe("a long archive", () => {
     const listAt = async (steadyMs: number) => {
       destination.pages = 0;
       await known.list({ now: () => destination.endMs, steadyMs: () => steadyMs }, []);
-      return { pages: destination.pages, timeline: known.timeline, files: known.index.files.length };
+      return {
+        pages: destination.pages,
+        timeline: known.timeline,
+        files: known.index.files.length,
+      };
     };
 
     const first = await listAt(0);
@@ -84,6 +90,34 @@ describe("a long archive", () => {
     expect(second.timeline).toEqual(first.timeline);
     expect(await listAt(2000)).toEqual(second);
     expect(await listAt(DAY_MS)).toEqual(first);
+  });
+
+  it("is continued by a starting archiver after a few pages", async () => {
+    const destination = new LongBucket(365, { revisionsPerFile: 1 });
+    const known = new KnownIndex({ destination, key: "" });
+
+    expect(await known.listNewest(destination.endMs)).toBe(true);
+
+    expect(known.historyOf("a")).toMatchObject({
+      lacksSnapshot: false,
+      untilMs: destination.endMs,
+    });
+    expect(destination.pages).toBeLessThanOrEqual(5);
+    // The operator would take the earlier snapshots for deleted.
+    expect(known.oldestSnapshot).toBeNull();
+  });
+
+  it("is shown whole by an archiver that starts while the cluster is down", async () => {
+    const world = createWorld(1);
+    const writer = new Writer(world, { ...ROOMY, snapshotAgeMaxMs: 15_000 });
+    await write(world, 70);
+    await stop(world, writer);
+    const next = new Writer(world, ROOMY);
+    next.clusterAwayUntilMs = Infinity;
+    await world.time.advance(5000);
+    next.kill();
+
+    expect(next.archiver?.state()).toMatchObject(await timelineIn(world.bucket));
   });
 
   it("does not hide a rollback to a low revision that has no snapshot yet", async () => {
@@ -137,14 +171,21 @@ describe("a long archive", () => {
     const packed = [...world.bucket].flatMap(([key, bytes], at): [string, Buffer][] =>
       // Some files have two copies, as while the compression is running.
       key.endsWith(".changes")
-        ? [[`${key}.gz`, gzipSync(bytes)], [`${key}${at % 2 === 0 ? "" : ".xz"}`, bytes]]
+        ? [
+            [`${key}.gz`, gzipSync(bytes)],
+            [`${key}${at % 2 === 0 ? "" : ".xz"}`, bytes],
+          ]
         : [[key, bytes]],
     );
     const destination = new UnpackingDestination(new MapDestination(new Map(packed)), {
-      encryption: new BackupEncryption({ keyPath: null, recipients: [] }),
+      encryption: await BackupEncryption.open({ keyPath: null, recipients: [] }),
       scratchFolder: expect.unreachable,
     });
-    const request = { target: NEWEST, signal: new AbortController().signal, note: expect.unreachable };
+    const request = {
+      target: NEWEST,
+      signal: new AbortController().signal,
+      note: expect.unreachable,
+    };
 
     const { snapshot } = await openArchivedState({ destination, ...LONG_FOLDER }, request);
 
