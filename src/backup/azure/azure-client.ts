@@ -10,7 +10,6 @@ export {
 } from "@azure/identity";
 export {
   AnonymousCredential,
-  type BlobItem,
   BlockBlobClient,
   ContainerClient,
   RestError,

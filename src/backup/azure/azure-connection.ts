@@ -89,8 +89,17 @@ export class AzureConnection {
     this.#tokens = new TokenCache((source) => fetchToken(source, settings));
   }
 
-  async container(): Promise<ContainerClient> {
-    return new Container(this.#url, await this.#access());
+  /** @param rewrite changes the XML of a successful response before the library reads it. */
+  async container(rewrite: (xml: string) => string): Promise<ContainerClient> {
+    const { signer, policy } = await this.#access();
+    const sendRequest: Policy["sendRequest"] = async (request, send) => {
+      const response = await policy.sendRequest(request, send);
+      if (response.status === 200) {
+        response.bodyAsText = rewrite(response.bodyAsText ?? "");
+      }
+      return response;
+    };
+    return new Container(this.#url, { signer, policy: { ...policy, sendRequest } });
   }
 
   /** @param path is the result of `blobPath`. */

@@ -1,4 +1,6 @@
 import { readStart } from "../../utils/peek.ts";
+import { FolderContents } from "../archive/folder-contents.ts";
+import { recentNames } from "../archive/recent-archive.ts";
 import type { BackupDestination, ListedObject, ListingOptions } from "../backup-destination.ts";
 import { BackupError, type BackupErrorCode, hasCode } from "../backup-error.ts";
 import { parseClaim } from "../cluster-claims.ts";
@@ -101,7 +103,7 @@ export class EncryptedDestination implements BackupDestination, Disposable {
     if (folder === null) {
       return true;
     }
-    const found = await unless(["DENIED"], backupsIn(this.listing(folder), folder));
+    const found = await unless(["DENIED"], backupsIn(this.#stored, folder));
     if (found === null) {
       return false;
     }
@@ -152,29 +154,30 @@ interface Backups {
   readonly claim: string | null;
 }
 
-async function backupsIn(listing: AsyncIterable<ListedObject>, folder: string): Promise<Backups> {
+async function backupsIn(destination: BackupDestination, folder: string): Promise<Backups> {
   const now = compactTime(Date.now() + 1000);
-  const newest = new Map<string, { readonly key: string; readonly time: string }>();
-  const snapshots: string[] = [];
-  let claim: string | null = null;
-  for await (const { key } of listing) {
-    const name = key.slice(folder.length);
+  const newest = new Map<string, { readonly name: string; readonly time: string }>();
+  const visit = ({ name }: { readonly name: string }): void => {
     for (const [kind, pattern] of BACKUP_NAMES.entries()) {
       const time = pattern.exec(name)?.[1];
       if (time !== undefined) {
         const group = `${kind} ${time < now ? "past" : "future"}`;
         if (time >= (newest.get(group)?.time ?? "")) {
-          newest.set(group, { key, time });
+          newest.set(group, { name, time });
         }
       }
     }
-    if (SNAPSHOT_NAME.test(name)) {
-      snapshots.push(key);
-    } else if (parseClaim(name).length > 0) {
-      claim = key;
-    }
-  }
-  return { newest: [...newest.values()].map(({ key }) => key), snapshots: snapshots.sort(), claim };
+  };
+  const contents = await FolderContents.of({ destination, key: folder });
+  contents.others.forEach(visit);
+  await contents.visitChangeFiles(recentNames(contents), visit);
+  const names = [...contents.others.keys()].sort();
+  const claim = names.findLast((name) => parseClaim(name).length > 0);
+  return {
+    newest: [...newest.values()].map(({ name }) => `${folder}${name}`),
+    snapshots: names.filter((name) => SNAPSHOT_NAME.test(name)).map((name) => `${folder}${name}`),
+    claim: claim === undefined ? null : `${folder}${claim}`,
+  };
 }
 
 /**

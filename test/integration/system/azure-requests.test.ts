@@ -39,6 +39,20 @@ function describeListings(): void {
     expect(await keysIn(await openAzure(server.url), "f/")).toEqual(["f/a", "f/b"]);
   });
 
+  it("reads escaped and encoded names, beside metadata that looks like a blob", async () => {
+    const page = blobPage([
+      { name: "a&amp;lt;&#228;&#xE4;&apos;", metadata: "<Blob>x</Blob><Name>y</Name>" },
+      { name: "b%EF%BF%BF" },
+    ]);
+    const body = String(page.body).replace("<Name>b", '<Name Encoded="true">b');
+    const server = await startScripted("http", () => blobReply(200, body));
+
+    expect(await objectsIn(await openAzure(server.url), "")).toMatchObject([
+      { key: "a&lt;ää'", storedMs: Date.parse("2027-01-01T00:00:00Z") },
+      { key: "b\uFFFF" },
+    ]);
+  });
+
   it("skips directories, and takes only archived blobs for cold", async () => {
     const pending = "<ArchiveStatus>rehydrate-pending-to-hot</ArchiveStatus>";
     const server = await startScripted("http", () =>
@@ -59,6 +73,7 @@ function describeListings(): void {
 
   it.each<[string, (whole: string) => Reply]>([
     ["is cut off", (whole) => blobReply(200, whole.split("<Blob><Name>b")[0])],
+    ["ends after its blobs", (whole) => blobReply(200, whole.split("<NextMarker>")[0])],
     ["is empty", () => blobReply(200)],
     ["is other XML", () => blobReply(200, "<html></html>", { "content-type": "application/xml" })],
     ["is a gateway's 404", () => ({ status: 404, headers: {}, body: "404 page not found" })],
@@ -108,7 +123,7 @@ function describeTransfers(): void {
 
   it("returns the stored bytes of a blob with a Content-Encoding", async () => {
     const stored = gzipSync("content");
-    const headers = { "content-encoding": "gzip" };
+    const headers = { "content-encoding": "gzip", "content-length": String(stored.length) };
     const server = await startScripted("http", () => blobReply(200, stored, headers));
 
     expect(stored.equals(await joinPieces((await openAzure(server.url)).read("a")))).toBe(true);
