@@ -88,7 +88,8 @@ async function azure(weather: Weather): Promise<UnreliableBucket> {
 /** Uses workload identity, whose tokens come from the metadata server. */
 async function gcs(weather: Weather): Promise<UnreliableBucket> {
   const [server, tokens] = await Promise.all([GcsServer.start(), GcsTokenServer.start()]);
-  onTestFinished(async () => void (await Promise.all([server.close(), tokens.close()])));
+  onTestFinished(() => server.close());
+  onTestFinished(() => tokens.close());
   server.accepts = (token) => tokens.issued.includes(token);
   const endpoint = await gateway({
     upstream: server.endpoint,

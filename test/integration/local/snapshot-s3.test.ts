@@ -161,25 +161,31 @@ describe.skipIf(program === null)("snapshots in S3 (needs pip)", () => {
     const [path, kept] = ["s3://backups/cut/a", "s3://backups/kept/a"];
     expect((await run(raftctl, ["save", kept, "--endpoint", endpoint])).code).toBe(0);
 
+    let isCut = false;
     const broken = await serveSnapshot(async function* () {
       let sent = 0;
       for await (const piece of largeSnapshot(64)) {
         sent += piece.length;
         if (sent > 40 * 1024 * 1024) {
           proxy.cut();
+          isCut = true;
         }
         yield piece;
       }
     });
-    const saving = await run(raftctl, ["save", path, "--endpoint", broken], through);
+    // Each command retries for a minute, so they run side by side.
+    const volume = join(raftctl.root, "volume");
+    const [saving, restoring] = await Promise.all([
+      run(raftctl, ["save", path, "--endpoint", broken], through),
+      poll("the cut", () => isCut).then(() =>
+        run(raftctl, ["restore", kept, "--data-dir", volume], through),
+      ),
+    ]);
     expect(saving).toMatchObject({
       code: 69,
       stderr: expect.stringContaining("does not answer") as string,
     });
     expect((await run(raftctl, ["status", path])).code).toBe(78);
-
-    const volume = join(raftctl.root, "volume");
-    const restoring = await run(raftctl, ["restore", kept, "--data-dir", volume], through);
     expect(restoring.code).toBe(69);
     await expect(stat(volume)).rejects.toThrow("ENOENT");
   });

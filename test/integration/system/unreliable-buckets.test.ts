@@ -162,22 +162,17 @@ async function playArchive(scene: Scene): Promise<void> {
   onTestFinished(() => stop.abort());
   const revisions: number[] = [];
   await inBadWeather(scene, async () => {
-    let ended: Result | null = null;
-    const archiving = withMember(["archive", "@a/", keyOption], stop.signal).then(
-      (result) => (ended = result),
-    );
+    const archiving = withMember(["archive", "@a/", keyOption], stop.signal);
     // Each wait ends with an upload, so that the archive has several change files.
-    for (let file = 0; file < 4 && ended === null; file += 1) {
+    while (revisions.length < 4) {
       const revision = await scene.put();
       revisions.push(revision);
-      await eventually(async () => {
-        const result = ended ?? (await restore("@a/"));
-        expect(ended !== null || result[1].includes(`holds revision ${revision}:`), result[1]).toBe(
-          true,
-        );
+      const uploaded = eventually(async () => {
+        expect((await restore("@a/"))[1]).toContain(`holds revision ${revision}:`);
+        return "uploaded";
       });
+      expect(await Promise.race([archiving, uploaded])).toBe("uploaded");
     }
-    expect(ended).toBeNull();
     stop.abort();
     await archiving;
   });
