@@ -13,6 +13,7 @@ import { eventually } from "../../support/eventually.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { largeSnapshot } from "../../support/large-snapshot.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
+import { poll } from "../../support/poll.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { serveSnapshot } from "../../support/fake-kv-server.ts";
 import { canMount, type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
