@@ -1,5 +1,6 @@
 import { FolderContents } from "../archive/folder-contents.ts";
 import { hasCode } from "../backup-error.ts";
+import { isUnreadable } from "../unreadable-file.ts";
 import { newestClaims, parseClaim } from "../cluster-claims.ts";
 import type { SnapshotOwner } from "../retention.ts";
 import { HASH_SUFFIX, parseSnapshotName } from "../snapshot-names.ts";
@@ -41,7 +42,7 @@ export async function readableCluster(snapshot: SnapshotObject): Promise<string 
   try {
     return await clusterOfSnapshot(snapshot);
   } catch (error) {
-    if (hasCode(error, "DENIED", "NO_KEY", "MISSING", "DAMAGED")) {
+    if (isUnreadable(error) || hasCode(error, "MISSING", "DAMAGED")) {
       return null;
     }
     throw error;

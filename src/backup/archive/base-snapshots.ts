@@ -1,4 +1,5 @@
 import { hasCode } from "../backup-error.ts";
+import { isUnreadable } from "../unreadable-file.ts";
 import { readHash } from "../snapshot-hash.ts";
 import { baseMarkerName, parseSnapshotName } from "../snapshot-names.ts";
 import { SKEW_MAX_MS } from "../wrong-clocks.ts";
@@ -121,7 +122,7 @@ export class BaseSnapshots {
       if (hasCode(error, "DAMAGED", "MISSING")) {
         return false;
       }
-      if (!hasCode(error, "DENIED", "NO_KEY")) {
+      if (!isUnreadable(error)) {
         throw error;
       }
       // An archiver that only has the public encryption key cannot read the snapshot's hash. The

@@ -4,6 +4,7 @@ import type { Change } from "../../model/changes.ts";
 import { ByteReader, ByteWriter, type Int64 } from "../../utils/bytes.ts";
 import type { KeyValue } from "../../model/key-value.ts";
 import { BackupError } from "../backup-error.ts";
+import { UnsupportedFileError } from "../unreadable-file.ts";
 
 /**
  * A file with all changes of some revisions. It needs no other change file to be understood.
@@ -205,8 +206,7 @@ export function decodeChangeFile(name: string, bytes: Buffer): ChangeFile {
   }
   const line = content.subarray(0, FIRST_LINE.length);
   if (!line.equals(FIRST_LINE) && !line.equals(DIVERGED_FIRST_LINE)) {
-    throw new BackupError(
-      "REFUSED",
+    throw new UnsupportedFileError(
       `${name} is not a change file of format 1 or 2: use the release that wrote it, or a newer one`,
     );
   }

@@ -1,5 +1,6 @@
 import { type BackupDestination, joinPieces, keysIn, onePiece } from "../backup-destination.ts";
 import { BackupError, hasCode } from "../backup-error.ts";
+import { isUnreadable } from "../unreadable-file.ts";
 import { type ArchiveFolder, archiveIndexOf, type ChangeFileEntry } from "./archive-index.ts";
 import { decodeChangeFile } from "./change-file.ts";
 
@@ -119,7 +120,7 @@ async function compareStored(
     if (hasCode(error, "MISSING", "DAMAGED")) {
       return error.code === "MISSING" ? "missing" : "different";
     }
-    if (!hasCode(error, "DENIED", "NO_KEY")) {
+    if (!isUnreadable(error)) {
       throw error;
     }
     // An archiver that only has the public encryption key cannot read back a file that it has

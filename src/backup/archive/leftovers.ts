@@ -1,4 +1,4 @@
-import { readdir, rm, stat } from "node:fs/promises";
+import { opendir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { errorCode, errorText } from "../../utils/thrown.ts";
 import { finalNameOf } from "../part-files.ts";
@@ -38,10 +38,14 @@ export async function keepClean(
  */
 export async function removeLeftovers(folder: string, nowMs: number): Promise<void> {
   for (const parent of [folder, join(folder, "changes")]) {
-    for (const name of (await ifExists(readdir(parent))) ?? []) {
+    // The names are streamed, because there may be millions of change files.
+    for await (const { name } of (await ifExists(opendir(parent, { bufferSize: 4096 }))) ?? []) {
       const kind = KIND.exec(finalNameOf(name) ?? "")?.[1];
+      if (kind === undefined) {
+        continue;
+      }
       const path = join(parent, name);
-      const found = kind === undefined ? null : await ifExists(stat(path));
+      const found = await ifExists(stat(path));
       if (found !== null && (kind === "changes" || nowMs - found.mtimeMs > ABANDONED_AFTER_MS)) {
         await rm(path, { force: true });
       }

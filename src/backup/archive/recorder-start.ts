@@ -1,4 +1,5 @@
 import { BackupError, hasCode } from "../backup-error.ts";
+import { isUnreadable } from "../unreadable-file.ts";
 import { type ClusterClaim, newestClaims } from "../cluster-claims.ts";
 import { SKEW_MAX_MS } from "../wrong-clocks.ts";
 import type { ArchiveFolder, ArchiveIndex, ChangeFileEntry } from "./archive-index.ts";
@@ -75,7 +76,7 @@ async function unlessUnreadable<T>(reading: Promise<T>): Promise<T | BackupError
   try {
     return await reading;
   } catch (error) {
-    if (hasCode(error, "DENIED", "NO_KEY", "MISSING", "DAMAGED")) {
+    if (isUnreadable(error) || hasCode(error, "MISSING", "DAMAGED")) {
       return error;
     }
     throw error;

@@ -1,6 +1,7 @@
 import { assertNever } from "../../utils/assert.ts";
 import type { KeyValue } from "../../model/key-value.ts";
-import { BackupError, hasCode } from "../backup-error.ts";
+import { BackupError } from "../backup-error.ts";
+import { isUnreadable } from "../unreadable-file.ts";
 import {
   type ArchiveFolder,
   begunMs,
@@ -121,7 +122,7 @@ export async function planRestore(
     try {
       file = await read;
     } catch (error) {
-      if (!(hasCode(error, "DENIED", "NO_KEY") && walk.hasArrived(entry))) {
+      if (!(isUnreadable(error) && walk.hasArrived(entry))) {
         throw error;
       }
       return walk.finish([

@@ -6,8 +6,9 @@ import { type ArchiveFolder, archiveIndexOf } from "../../../src/backup/archive/
 import { FileBuffer, writeOnce } from "../../../src/backup/archive/file-buffer.ts";
 import { historiesOf } from "../../../src/backup/archive/histories.ts";
 import { findStart } from "../../../src/backup/archive/recorder-start.ts";
-import { BackupError, type BackupErrorCode } from "../../../src/backup/backup-error.ts";
+import { BackupError } from "../../../src/backup/backup-error.ts";
 import { snapshotName } from "../../../src/backup/snapshot-names.ts";
+import { UnsupportedFileError } from "../../../src/backup/unreadable-file.ts";
 import { newestFirst } from "../../../src/cli/raftctl/snapshot/archived-state.ts";
 import { inLikelyOrder } from "../../../src/cli/raftctl/snapshot/likely-order.ts";
 import { createWorld } from "../../simulation/archive/scenes.ts";
@@ -25,10 +26,10 @@ beforeAll(async () => {
   ({ bytes } = await createWorld(1).cluster.snapshot());
 });
 
-function unreadableFolder(code: BackupErrorCode): ArchiveFolder {
+function unreadableFolder(error: BackupError): ArchiveFolder {
   const destination = new MapDestination(new Map([EARLIER, LATER].map((name) => [name, bytes])));
   destination.read = () => {
-    throw new BackupError(code, "it cannot be read");
+    throw error;
   };
   return { destination, key: "" };
 }
@@ -55,11 +56,17 @@ const CHECKS: Readonly<Record<string, (folder: ArchiveFolder) => Promise<unknown
 };
 
 describe.each(Object.entries(CHECKS))("the check of %s", (_name, check) => {
-  it.each(["DENIED", "NO_KEY"] as const)("does without a backup that gives %s", async (code) => {
-    await expect(check(unreadableFolder(code))).resolves.not.toBeInstanceOf(Error);
+  it.each([
+    new BackupError("DENIED", "it is in cold storage"),
+    new BackupError("NO_KEY", "it is encrypted"),
+    new UnsupportedFileError("a later release wrote it"),
+  ])("does without a backup if $message", async (error) => {
+    await expect(check(unreadableFolder(error))).resolves.not.toBeInstanceOf(Error);
   });
 
   it.each(["UNAVAILABLE", "REFUSED"] as const)("is not skipped for %s", async (code) => {
-    await expect(check(unreadableFolder(code))).rejects.toMatchObject({ code });
+    const error = new BackupError(code, "it cannot be read");
+
+    await expect(check(unreadableFolder(error))).rejects.toBe(error);
   });
 });

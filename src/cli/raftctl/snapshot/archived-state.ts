@@ -21,6 +21,7 @@ import {
 } from "../../../backup/archive/restore-plan.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
 import { BackupError, hasCode } from "../../../backup/backup-error.ts";
+import { isUnreadable } from "../../../backup/unreadable-file.ts";
 import { OTHER_CLUSTERS_FOLDER } from "../../../backup/snapshot-names.ts";
 import { ConfigurationError } from "../../../process/process-outcome.ts";
 import { earlierSnapshot } from "../../../snapshot-files/earlier-snapshot.ts";
@@ -267,7 +268,7 @@ async function passesThrough(
         : (await openHistory(folder, history, { target, signal, note: () => undefined })).snapshot;
     return await haveSameKeys(earlier, await readObject(objectOf(single), signal));
   } catch (error) {
-    if (!isUnusable(error) && !hasCode(error, "DENIED", "NO_KEY")) {
+    if (!isUnusable(error) && !isUnreadable(error)) {
       throw error;
     }
     reportDoubt(

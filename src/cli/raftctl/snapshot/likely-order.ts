@@ -3,6 +3,7 @@ import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
 import type { History } from "../../../backup/archive/histories.ts";
 import { timeText } from "../../../backup/archive/timeline.ts";
 import { hasCode } from "../../../backup/backup-error.ts";
+import { isUnreadable } from "../../../backup/unreadable-file.ts";
 import { isAhead, SKEW_MAX_MS, withLikelyTimes } from "../../../backup/wrong-clocks.ts";
 
 export interface OrderNotes {
@@ -106,7 +107,7 @@ async function clusterOf(folder: ArchiveFolder, { snapshots }: History): Promise
       ? null
       : await clusterOfSnapshot({ ...folder, key: `${folder.key}${first.name}` });
   } catch (error) {
-    if (hasCode(error, "DENIED", "NO_KEY", "MISSING")) {
+    if (isUnreadable(error) || hasCode(error, "MISSING")) {
       return null;
     }
     throw error;

@@ -1,6 +1,7 @@
 import type { BackupDestination } from "../../../backup/backup-destination.ts";
 import { isKeptPath, KEPT_FOLDER, withoutKeptFolder } from "../../../utils/kept-backups.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
+import { UnsupportedFileError } from "../../../backup/unreadable-file.ts";
 import { parseLocation } from "../../../backup/bucket-providers.ts";
 import { isEncrypted } from "../../../backup/encryption/age-format.ts";
 import type { BackupEncryption } from "../../../backup/encryption/backup-encryption.ts";
@@ -122,8 +123,7 @@ export class UnpackingDestination implements BackupDestination {
   async *#unpacked(key: string): AsyncGenerator<Uint8Array, void, void> {
     const name = this.locationOf(key);
     if (!this.canUnpack(key)) {
-      throw new BackupError(
-        "REFUSED",
+      throw new UnsupportedFileError(
         `${name} is needed, but only gzip and zip are read directly: unpack it into the same folder`,
       );
     }
@@ -135,8 +135,7 @@ export class UnpackingDestination implements BackupDestination {
       for await (const piece of (await this.#innermost(file, copies)).read()) {
         bytes += piece.length;
         if (bytes > max) {
-          throw new BackupError(
-            "REFUSED",
+          throw new UnsupportedFileError(
             `${name} contains more than ${max / GIB} GiB, which is the limit for such a compressed file: unpack it into the same folder`,
           );
         }
@@ -175,8 +174,7 @@ export class UnpackingDestination implements BackupDestination {
         layer = await unzipped(copy);
       }
     }
-    throw new BackupError(
-      "REFUSED",
+    throw new UnsupportedFileError(
       `${name} is compressed or encrypted more than ${LAYERS_MAX} times: unpack it first`,
     );
   }
