@@ -76,6 +76,7 @@ export const SLOW: readonly string[] = [
   "test/unit/operator/reconcile/fleet.test.ts",
   "test/property/state-machine/leases-on-disk.test.ts",
   "test/simulation/archive/archive.test.ts",
+  "test/simulation/archive/long.test.ts",
   "test/simulation/archive/timelines.test.ts",
   "test/simulation/damage/damage.test.ts",
   "test/simulation/definition/definition.test.ts",
