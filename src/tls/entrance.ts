@@ -216,7 +216,7 @@ export class Entrance {
     if (this.#tlsCount >= this.connectionsMax) {
       this.#refuse(
         socket,
-        `${this.connectionsMax} connections with TLS are open, which is all that this node has memory for: raise its memory limit, or set --connections-max (connectionsMax in the spec of a RaftCluster)`,
+        `${this.connectionsMax} connections with TLS are open, which is all that this node has memory for: raise its memory limit`,
       );
       return;
     }
