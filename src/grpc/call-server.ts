@@ -9,7 +9,7 @@ import type { Logger } from "../utils/logger.ts";
 import { consume } from "../utils/relay.ts";
 import type { CallMetrics, MessageTraffic, MethodCalls } from "./call-metrics.ts";
 import type { CallCharge, ClientMemory } from "./client-memory.ts";
-import { type CallPrice, CLIENT_PRICES, priceOfMethod } from "./client-prices.ts";
+import { type CallPrice, CLIENT_PRICES, USUAL_PRICES } from "./client-prices.ts";
 import type { CallerConnection } from "./connection-shares.ts";
 import { parseTimeout } from "./grpc-wire.ts";
 import { HeaderBlock } from "./http2/hpack-encoder.ts";
@@ -196,7 +196,7 @@ export class CallServer {
         const path = `/${name}/${method.name}`;
         const served: ServedMethod = {
           path,
-          price: priceOfMethod(path, method.kind),
+          price: this.#dependencies.clients?.methodPrices?.get(path) ?? USUAL_PRICES[method.kind],
           calls: this.#dependencies.metrics.methodCalls({
             port: this.#options.port,
             service: name,

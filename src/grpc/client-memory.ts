@@ -28,6 +28,8 @@ export function lastingBytesOf(bytesMax: number): number {
 export interface ClientMemoryOptions {
   readonly bytesMax: number;
   readonly tlsConnectionBytes: number;
+  /** The prices that differ from the usual ones, by the path of their method. */
+  readonly methodPrices?: ReadonlyMap<string, CallPrice>;
 }
 
 export interface ClientMemoryDependencies {
@@ -48,12 +50,14 @@ export interface ConnectionCharge {
 }
 
 /**
- * The one budget for everything that clients keep open in the heap. As a `FairBudget`, it holds what
- * lasts: connections, streams, watches, waiters and leases. Calls in progress use whatever these
- * leave, which is at least a reserve. They are only counted, because every request pays for that.
+ * The one budget for everything that clients keep open in the heap. As a `FairBudget`, it holds
+ * what lasts: connections, streams, watches, waiters and leases. Calls in progress use whatever
+ * these leave, which is at least a reserve. They are only counted, because every request pays for
+ * that.
  */
 export class ClientMemory extends FairBudget {
   readonly bytesMax: number;
+  readonly methodPrices: ClientMemoryOptions["methodPrices"];
   readonly #reserveBytes: number;
   readonly #tlsBytes: number;
   readonly #dependencies: ClientMemoryDependencies;
@@ -66,6 +70,7 @@ export class ClientMemory extends FairBudget {
     const capacity = lastingBytesOf(options.bytesMax);
     super({ name: "memory for clients", unit: "bytes", capacity }, dependencies.fairness);
     this.bytesMax = options.bytesMax;
+    this.methodPrices = options.methodPrices;
     this.#reserveBytes = options.bytesMax - capacity;
     this.#tlsBytes = options.tlsConnectionBytes;
     this.#dependencies = dependencies;

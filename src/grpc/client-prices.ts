@@ -2,7 +2,6 @@
  * What each thing that a client keeps open costs in the heap. The figures were measured on Node.js
  * 24, after a full garbage collection. `npm run soak` fails if they have become too low.
  */
-import { CLIENT, ELECTION, KV, LEASE, LOCK } from "../gen/methods.ts";
 import { KIB } from "../utils/byte-units.ts";
 
 export const CLIENT_PRICES = {
@@ -28,18 +27,8 @@ export interface CallPrice {
   readonly bytes: number;
 }
 
-const CALL: CallPrice = { kind: "call", bytes: CLIENT_PRICES.call };
-const STREAM: CallPrice = { kind: "stream", bytes: CLIENT_PRICES.stream };
-const OTHERS: ReadonlyMap<string, CallPrice> = new Map<string, CallPrice>([
-  [LEASE.LeaseKeepAlive.path, { ...STREAM, kind: "renewal" }],
-  [LOCK.Lock.path, { ...CALL, kind: "waiter" }],
-  [ELECTION.Campaign.path, { ...CALL, kind: "waiter" }],
-  [KV.RangeStream.path, { ...STREAM, kind: "call" }],
-  [ELECTION.Observe.path, { ...STREAM, bytes: 18.5 * KIB }],
-  [CLIENT.LiveQuery.path, { ...STREAM, bytes: 14.5 * KIB }],
-  [CLIENT.ProposeStream.path, { ...STREAM, bytes: 13.5 * KIB }],
-]);
-
-export function priceOfMethod(path: string, kind: "unary" | "stream"): CallPrice {
-  return OTHERS.get(path) ?? (kind === "unary" ? CALL : STREAM);
-}
+/** The prices of the methods that have none of their own. */
+export const USUAL_PRICES: Readonly<Record<"unary" | "stream", CallPrice>> = {
+  unary: { kind: "call", bytes: CLIENT_PRICES.call },
+  stream: { kind: "stream", bytes: CLIENT_PRICES.stream },
+};

@@ -62,7 +62,8 @@ export interface RpcContext extends UnreadCall {
    * It is missing if the call has no connection. The memory of an exempt call is left out, so that
    * the call is neither refused nor evicted for what the party's other calls hold.
    *
-   * @throws RpcError if the party has used up its share of either, or no memory is left for streams.
+   * @throws RpcError if the party has used up its share of either, or no memory is left for
+   * streams.
    */
   chargeParty?(options?: { readonly isExempt: boolean }): void;
   /** Returns the first value of a text header. `name` must be in lower case. */

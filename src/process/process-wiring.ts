@@ -24,6 +24,7 @@ import type { Tracing } from "../api/tracing/call-tracer.ts";
 import { SlowLog } from "../api/tracing/slow-log.ts";
 import { Activity } from "../api/usage/activity.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
+import { METHOD_PRICES } from "../api/services/method-prices.ts";
 import { ClientMemory } from "../grpc/client-memory.ts";
 import type { AbandonedClusters } from "./identity/abandoned-clusters.ts";
 import { isNewMember } from "./identity/identity-checks.ts";
@@ -173,7 +174,10 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
   const fairness = reportFairness({ registry, clock, logger });
   const leaseCount = (): number => kv()?.leases().size ?? 0;
   const trailers = { [NOT_DONE_TRAILER]: "true" };
-  const clients = new ClientMemory(memory.clients, { fairness, logger, leaseCount, trailers });
+  const clients = new ClientMemory(
+    { ...memory.clients, methodPrices: METHOD_PRICES },
+    { fairness, logger, leaseCount, trailers },
+  );
   const watchHubs = createWatchHubs({ ...options, ...shares, memory }, { fairness, clients });
   const sampling = registerRuntimeMetrics(registry, clock);
   const metricsIds = new MetricsIds({

@@ -23,7 +23,9 @@ export interface ConnectionFacts {
   readonly configuredMax?: number | null;
 }
 
-/** The limit of client connections, which exceeds neither the memory nor the limit of open files. */
+/**
+ * The limit of client connections, which exceeds neither the memory nor the limit of open files.
+ */
 export function planConnections(
   { openFilesMax, configuredMax = null }: ConnectionFacts,
   byMemory: { readonly connectionsMax: number; readonly configuredConnectionsMax: number },

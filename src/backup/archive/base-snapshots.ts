@@ -126,8 +126,8 @@ export class BaseSnapshots {
         throw error;
       }
       // An archiver that only has the public encryption key cannot read the snapshot's hash. The
-      // snapshot is then accepted if the archiver saw the cluster at the snapshot's revision when it
-      // was saved, and is otherwise left undecided.
+      // snapshot is then accepted if the archiver saw the cluster at the snapshot's revision when
+      // it was saved, and is otherwise left undecided.
       return wasObserved(snapshot, history) || null;
     }
     const hash = await this.#proved(proved.run).connection.hash(snapshot.revision);

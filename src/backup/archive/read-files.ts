@@ -9,7 +9,9 @@ import { type ChangeFile, decodeChangeFile } from "./change-file.ts";
  */
 const READ_AHEAD = 8;
 
-/** The decoded file, or an error if it is damaged or has disappeared since the folder was listed. */
+/**
+ * The decoded file, or an error if it is damaged or has disappeared since the folder was listed.
+ */
 type ReadFile = ChangeFile | BackupError;
 
 /**

@@ -56,8 +56,8 @@ export class FrameReader {
   }
 
   /**
-   * Advances to the next frame or piece. Returns false if the rest of the chunk is an incomplete frame,
-   * which is then buffered.
+   * Advances to the next frame or piece. Returns false if the rest of the chunk is an incomplete
+   * frame, which is then buffered.
    *
    * @throws Http2Error FRAME_SIZE_ERROR for the connection, as soon as a frame announces a length
    * beyond the limit (RFC 9113 section 4.2).

@@ -109,7 +109,9 @@ export class FrameReceiver {
   #consumedBytes = 0;
   /** True when no new requests are accepted. */
   #isDraining = false;
-  /** Counts the frames that have left nothing unfinished, to show that the client makes progress. */
+  /**
+   * Counts the frames that have left nothing unfinished, to show that the client makes progress.
+   */
   finishedCount = 0;
 
   constructor(options: FrameReceiverOptions, dependencies: FrameReceiverDependencies) {

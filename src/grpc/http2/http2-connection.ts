@@ -250,8 +250,8 @@ export class Http2Connection implements StreamOwner {
   }
 
   /**
-   * Reports what the connection holds. No shortage of memory ends a connection for one frame, so only
-   * a header block beyond the limit for a request's headers can.
+   * Reports what the connection holds. No shortage of memory ends a connection for one frame, so
+   * only a header block beyond the limit for a request's headers can.
    *
    * @throws Http2Error ENHANCE_YOUR_CALM.
    */

@@ -5,8 +5,9 @@ import { oldBytesFor, planHeap, YOUNG_BYTES } from "../../utils/heap-plan.ts";
 import { type ClientPlan, planClients } from "./client-plan.ts";
 
 /**
- * Caches and read responses get what the heap leaves of this share of the memory limit, but at least
- * `CACHES_SHARE`. The rest is for socket buffers, the runtime, the RocksDB binding and spikes.
+ * Caches and read responses get what the heap leaves of this share of the memory limit, but at
+ * least `CACHES_SHARE`. The rest is for socket buffers, the runtime, the RocksDB binding and
+ * spikes.
  */
 const PLANNED_SHARE = 0.7;
 /**

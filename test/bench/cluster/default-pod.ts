@@ -79,8 +79,8 @@ export function imageEnvironment(program: string | null = null): Readonly<Record
 }
 
 /**
- * The heap with which `raft-node` starts where a container has this limit: Node.js takes half of it for old
- * objects. Here it sees the whole machine, and would take more.
+ * The heap with which `raft-node` starts where a container has this limit: Node.js takes half of it
+ * for old objects. Here it sees the whole machine, and would take more.
  */
 export function heapFlagsIn(memoryMib: number): readonly string[] {
   return heapFlags(Math.min(4096, Math.floor(memoryMib / 2)));
