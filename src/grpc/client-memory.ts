@@ -166,7 +166,8 @@ export class ClientMemory extends FairBudget {
   refusal(kind: CallPrice["kind"], party: Party = NOBODY): RpcError {
     this.#noteRefusal(party);
     const whose = isLimited(party) ? ` for ${party.name}` : "";
-    const sentence = `no more of this member's ${this.options.name} is left${whose} (${this.bytes} of ${this.bytesMax} bytes are in use)`;
+    const details = `${whose} (${this.bytes} of ${this.bytesMax} bytes are in use)`;
+    const sentence = `no more of this member's memory for clients is left${details}`;
     const [code, advice] =
       kind === "call" || kind === "waiter"
         ? [RPC_CODE.RESOURCE_EXHAUSTED, "make fewer calls at once"]

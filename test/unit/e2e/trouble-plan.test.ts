@@ -7,14 +7,14 @@ describe("the plan of random trouble", () => {
     expect(planRounds(7, 4)).not.toEqual(planRounds(9, 4));
   });
 
-  it("overlaps two or three events, and reaches every pair of the fifteen kinds", () => {
+  it("overlaps two or three events, and reaches every pair of the sixteen kinds", () => {
     const rounds = planRounds(1, 2000);
     const pairs = rounds.flatMap((round) =>
       round.flatMap((one) => round.map((other) => `${one.kind} ${other.kind}`)),
     );
 
     expect(new Set(rounds.map(({ length }) => length))).toEqual(new Set([2, 3]));
-    expect(new Set(pairs).size).toBe(15 * 15);
+    expect(new Set(pairs).size).toBe(16 * 16);
   });
 
   it("takes two volumes only from a cluster that has and keeps five members", () => {

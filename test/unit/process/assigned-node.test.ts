@@ -6,7 +6,7 @@ import { NodeMetrics } from "../../../src/core/node-metrics.ts";
 import { initialClusterState } from "../../../src/node.ts";
 import { AssignedNode } from "../../../src/process/assigned-node.ts";
 import { kindOf } from "../../../src/process/machines/choose-kind.ts";
-import { planMemory } from "../../../src/process/memory/memory-plan.ts";
+import { planForLimit } from "../../../src/process/memory/memory-plan.ts";
 import { parseNodeOptions } from "../../../src/process/options.ts";
 import { ConfigurationError } from "../../../src/process/process-outcome.ts";
 import { UNBOUNDED_HISTORY } from "../../../src/state-machine/kv/history-window.ts";
@@ -55,9 +55,8 @@ async function createNode({ machine = "kv", limitMib = 512, registry = new Regis
     args: [`--data-dir=${folder}`, `--state-machine=${machine}`, "--admin-token-file=/token"],
     environment: {},
   });
-  const planned = planMemory({ limitBytes: limitMib * MIB, heapLimitBytes: 96 * MIB });
-  if (parsed.kind !== "run" || planned.kind !== "plan") {
-    throw new Error(`no options or no plan: ${parsed.kind}, ${planned.kind}`);
+  if (parsed.kind !== "run") {
+    throw new Error(`the options were not accepted: ${parsed.kind}`);
   }
   const storage = new MemoryStorage({ storeId: "s1" });
   const identity = { clusterId: "c1", nodeId: 1 };
@@ -71,7 +70,7 @@ async function createNode({ machine = "kv", limitMib = 512, registry = new Regis
     {
       kind: kindOf(parsed.options.stateMachine),
       storage,
-      memory: planned.plan,
+      memory: planForLimit(limitMib * MIB),
       clock: new ManualClock(),
       logger: SILENT_LOGGER,
       metrics: new NodeMetrics({ registry: new Registry() }),
