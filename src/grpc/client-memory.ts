@@ -42,6 +42,8 @@ export interface ClientMemoryDependencies {
 
 /** What a connection holds of the memory for clients. */
 export interface ConnectionCharge {
+  /** True if the member had hardly any room for streams when the connection was opened. */
+  readonly isLate: boolean;
   /** Adds the price of TLS. Returns false if there is no room for it. */
   readonly secure: () => boolean;
   /** Counts bytes that have arrived but are not processed. Returns false if they overdraw. */
@@ -105,6 +107,7 @@ export class ClientMemory extends FairBudget {
     }
     const reservation = this.reserve(NOBODY, price);
     return {
+      isLate: this.used + CLIENT_PRICES.tlsConnection.whole > this.options.capacity,
       secure: () => {
         if (!this.#admitsConnection(this.#tlsBytes - price)) {
           return false;
@@ -259,6 +262,10 @@ export class CallCharge {
   /** Keeps a stream that belongs to no user. @throws RpcError if nothing is left for streams. */
   keepWithoutUser(): void {
     this.#last(NOBODY, (bytes) => this.#memory.takeUnused(NOBODY, bytes));
+  }
+
+  get isLasting(): boolean {
+    return this.#lasting !== null;
   }
 
   setEvictable(evict: Evict): void {

@@ -34,6 +34,8 @@ export interface CallerConnection {
    * burst must wait for `resume`. It is missing on a port without users.
    */
   readonly mayContinue?: (resume: () => void) => boolean;
+  /** Closes a connection to a full member. It is removed once the connection has got a stream. */
+  onStreamRefused?: ((sentence: string) => void) | undefined;
 }
 
 /** Returns a connection of a port that has no users, and so shares nothing among them. */

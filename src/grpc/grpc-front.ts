@@ -364,6 +364,10 @@ export class GrpcFront {
       this.#dismiss(socket, client, sentence);
     });
     const client: Client = { connection, charge, http2: null };
+    if (charge?.isLate === true) {
+      // Refused newcomers would otherwise keep all spare connections, which backups need too.
+      connection.onStreamRefused = (sentence) => this.#dismiss(socket, client, sentence);
+    }
     socket.once("close", () => connection.closed());
     return client;
   }

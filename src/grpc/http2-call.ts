@@ -140,7 +140,17 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving, Res
 
   chargeParty(options?: { readonly isExempt: boolean }): void {
     this.connection.assign(this.party);
-    this.charge?.assign(this.party, options?.isExempt === true);
+    try {
+      this.charge?.assign(this.party, options?.isExempt === true);
+    } catch (error) {
+      if (error instanceof RpcError && error.code === RPC_CODE.UNAVAILABLE) {
+        this.connection.onStreamRefused?.(error.message);
+      }
+      throw error;
+    }
+    if (this.charge?.isLasting === true) {
+      this.connection.onStreamRefused = undefined;
+    }
     if (options?.isExempt === true) {
       return;
     }

@@ -63,6 +63,11 @@ describe("a member with more clients than it has memory for", () => {
       (clients[at % 5] ?? first).call(KV.Put, { key: Buffer.of(1) }),
     );
     expect(await outcomesOf(puts)).toEqual(["8", "served"]);
+    // A refused newcomer gives its connection back, or these would soon keep a backup out.
+    const late = crowd.add();
+    expect(await late.watch()).toBe(false);
+    await eventually(() => expect(late.isOpen).toBe(false));
+    expect(clients.every(({ isOpen }) => isOpen)).toBe(true);
     expect([(await node.status()).ready, crowd.endedStreams]).toEqual([true, 0]);
     crowd[Symbol.dispose]();
     // Only the lease is left.

@@ -153,7 +153,7 @@ export function connectionText(
 ): string {
   switch (problem.kind) {
     case "mayRequireTls":
-      return `it closes the connection, as if it required TLS: give its CA ${ca}`;
+      return `it closes the connection, as if it required TLS: give its CA ${ca}, or check in its log whether it has too many clients`;
     case "mayRequireCertificate":
       return `it closes the connection, as if it required a client certificate: give one ${certificate}`;
     case "untrustedServer":
