@@ -5,7 +5,7 @@ import { checksOf } from "../rows/checks.ts";
 import { INDEXES, RESOLVES_INDEXES, UNLISTED } from "../rows/index-spec.ts";
 import { encodeJson } from "../rows/json.ts";
 import { findLostValue } from "../rows/lost-values.ts";
-import { builtInTypeOf, messageOf, ruleError } from "../rows/row-refusal.ts";
+import { builtInTypeOf, messageOf, ruleError, withoutHugeMessage } from "../rows/row-refusal.ts";
 import type { ReadableRows, TrialOption } from "../rows/types.ts";
 import { checkReturned } from "../rows/value-encoder.ts";
 import { declaredIndexes, type ListedTable, unlistedIndexes } from "./table.ts";
@@ -223,7 +223,8 @@ function run(
       throw NOT_IN_FORCE;
     }
     result = Reflect.apply(handler, undefined, [fieldOf(call, "input"), context]);
-  } catch (error) {
+  } catch (thrown) {
+    const error = kind === "query" ? withoutHugeMessage(thrown) : thrown;
     // The message lists no names, because members with different code must give the same one.
     throw error === NOT_IN_FORCE
       ? ruleError(

@@ -3,12 +3,10 @@ import type { CallKind, CallNames, CallWatch } from "../row-inspection.ts";
 import type { ProposalRefusal } from "../types.ts";
 import { callName } from "./call-name.ts";
 import { causeOf } from "./refusal-cause.ts";
-import { messageOf } from "./row-refusal.ts";
+import { CUT_CHARACTERS_MAX, messageOf } from "./row-refusal.ts";
 
 const LINES_MAX = 100;
 const MESSAGE_CHARACTERS_MAX = 1000;
-/** To cut a string from `repeat` or `+`, V8 first builds all of it, which could fill the heap. */
-const CUT_CHARACTERS_MAX = 1024 * 1024;
 const FIELD_CHARACTERS_MAX = 16 * 1024;
 
 /** Returns the names of a definition's functions, or null for a module without a definition. */
@@ -112,6 +110,6 @@ function copyOf(fields: unknown): unknown {
   try {
     return fields === undefined ? undefined : JSON.parse(JSON.stringify(fields, replace));
   } catch (error) {
-    return { unprintable: messageOf(error) };
+    return { unprintable: shortened(messageOf(error)) };
   }
 }

@@ -15,7 +15,7 @@ import { decodeJson } from "./json.ts";
 import type { QueryMemory } from "./query-memory.ts";
 import type { ReadRanges } from "./read-ranges.ts";
 import { readVersion } from "./row-layout.ts";
-import { refusalOf, ruleError } from "./row-refusal.ts";
+import { refusalOf, ruleError, withoutHugeMessage } from "./row-refusal.ts";
 import type { Log, ReadableRows, StampedRowRules } from "./types.ts";
 import { checkReturned, type ValueEncoder } from "./value-encoder.ts";
 
@@ -115,7 +115,9 @@ export class QueryRun implements Disposable {
       return outcome.result;
     }
     const thrown = typeof outcome === "object" && outcome && "error" in outcome && outcome.error;
-    throw rejected(refusalOf(failure?.error ?? thrown, this.#dependencies.logger));
+    throw rejected(
+      refusalOf(withoutHugeMessage(failure?.error ?? thrown), this.#dependencies.logger),
+    );
   }
 
   /** Takes the result from `resultOf`, and reports how the query has ended. */

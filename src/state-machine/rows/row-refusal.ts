@@ -29,6 +29,9 @@ const OUT_OF_RESOURCES: ReadonlySet<unknown> = new Set([
   "Array buffer allocation failed",
 ]);
 
+/** To cut a string from `repeat` or `+`, V8 first builds all of it, which could fill the heap. */
+export const CUT_CHARACTERS_MAX: number = 1024 * 1024;
+
 /** Returns an error that refuses a command or a query with this code and message. */
 export function ruleError(code: RuleCode, message: string): Error {
   return Object.assign(new Error(message), { code });
@@ -44,9 +47,23 @@ export function refusalOf(error: unknown, logger: Logger): ProposalRefusal {
     const code = error instanceof Error ? codeOf(error) : "FAILED_PRECONDITION";
     return { code, message: messageOf(error) };
   }
-  logger.warn("the state machine failed", { err: error });
+  logger.warn("the state machine failed", { err: withoutHugeMessage(error) });
   const message = `the state machine failed with a ${type.name}, which the node's log explains; nothing was written`;
   return { code: "INVALID_ARGUMENT", message };
+}
+
+/**
+ * Replaces an error whose message is too long even to be cut. This must come before anything reads
+ * the message's text. It must not decide a command's result, which is the same in all releases.
+ */
+export function withoutHugeMessage(error: unknown): unknown {
+  const { length } = messageOf(error);
+  return length > CUT_CHARACTERS_MAX
+    ? ruleError(
+        "RESOURCE_EXHAUSTED",
+        `the state machine has thrown a message of ${length} characters, but at most ${CUT_CHARACTERS_MAX} are allowed`,
+      )
+    : error;
 }
 
 export function builtInTypeOf(error: unknown): { readonly name: string } | undefined {

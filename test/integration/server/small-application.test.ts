@@ -71,6 +71,10 @@ exports.default = defineStateMachine({
   queries: {
     list,
     text: (length) => "x".repeat(length),
+    fail: ({ type, length }) => {
+      const text = "x".repeat(length);
+      throw { plain: () => new Error(text), builtIn: () => new TypeError(text), coded: () => new ApplicationError("NO", text), text: () => text }[type]();
+    },
     repeat: (times) => Array(times).fill("€".repeat(1000)),
     scattered: (count, { rows }) => { for (let at = 0; at < count; at += 1) rows.get("x" + at); },
     own: ({ id, count, keyBytes }, { rows }) => { for (let at = 0; at < count; at += 1) rows.get((id + "/" + at).padEnd(keyBytes)); },
@@ -224,6 +228,18 @@ describe("a member with 256 MiB and a definition", () => {
     expect(await ask("text", 6 * MIB - 1)).toMatch(refused("returns more than 6291456 bytes"));
     const large = await Promise.all(Array.from({ length: 12 }, () => ask("text", 6 * MIB - 2)));
     expect(new Set(large.map(({ length }) => length))).toEqual(new Set([6 * MIB]));
+  });
+
+  it("refuses a query that throws a message larger than its heap, without building it", async () => {
+    const { ask } = await startSmallMember("--query-timeout-seconds=0");
+    const length = 400 * MIB;
+
+    for (const type of ["plain", "builtIn", "coded", "text"]) {
+      expect(await ask("fail", { type, length })).toMatch(refused(`message of ${length} char`));
+    }
+    expect(await ask("fail", { type: "coded", length: MIB - "[NO] ".length })).toMatch(
+      /^FAILED_PRECONDITION notDone: \[NO\] x{1000}/,
+    );
   });
 
   it("refuses a string that is larger than its heap, without building it", async () => {
