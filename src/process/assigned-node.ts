@@ -17,6 +17,7 @@ import type {
   MachineDependencies,
   MachineKind,
 } from "./machines/machine-kind.ts";
+import { proposalBytesFor } from "./memory/memory-plan.ts";
 
 /**
  * The most messages that may be queued for one peer, in each of its two lanes (send queues). If a
@@ -29,11 +30,6 @@ const PEER_QUEUE_BYTES_MAX = 16 * MIB;
  * disk while a compaction drops its old part.
  */
 const LOG_VOLUME_SHARE = 1 / 64;
-/**
- * The share of the memory limit for pending proposals. They wait in buffers outside the heap, in
- * the 30 % of the limit that is not assigned to anything else.
- */
-const PROPOSALS_MEMORY_SHARE = 0.1;
 
 export interface AssignedNodeDependencies extends MachineDependencies {
   readonly kind: Pick<MachineKind, "create">;
@@ -108,10 +104,7 @@ export class AssignedNode {
           proposalsPendingMax: limits.proposalsPendingMax,
           proposalsPendingBytesMax: Math.max(
             limits.requestBytesMax,
-            Math.min(
-              limits.proposalsPendingBytesMax,
-              Math.floor(memory.limitBytes * PROPOSALS_MEMORY_SHARE),
-            ),
+            Math.min(limits.proposalsPendingBytesMax, proposalBytesFor(memory)),
           ),
           proposalBytesMax: limits.requestBytesMax,
           readsPendingMax: limits.readsPendingMax,

@@ -1,5 +1,6 @@
 import { totalmem } from "node:os";
 import { getHeapStatistics } from "node:v8";
+import { RECEIVED_TRAFFIC } from "../utils/received-traffic.ts";
 import { BeatClock } from "./beat-clock.ts";
 import { PLAINTEXT_WARNING } from "../tls/policy.ts";
 import { type Clock, SystemClock } from "../utils/clock.ts";
@@ -132,7 +133,13 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
   const memory = readMemoryPlan(options, logger);
   let lastIndex = (): number => 0;
   const { shrink } = limitGarbage(memory, { clock, lastIndex: () => lastIndex() });
-  keepHeadroom(memory, { clock, usedBytes: anonymousBytes, collect: shrink, logger });
+  const headroom = keepHeadroom(memory, {
+    clock,
+    usedBytes: anonymousBytes,
+    collect: shrink,
+    logger,
+  });
+  RECEIVED_TRAFFIC.subscribe((bytes) => headroom.received(Number(bytes)));
   const { NodeProcess } = await import("./node-process.ts");
   const { kindOf } = await import("./machines/choose-kind.ts");
   const kind = kindOf(options.stateMachine);

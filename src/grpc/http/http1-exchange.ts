@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { announceReceived } from "../../utils/received-traffic.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
 import { RPC_CODE, RpcError } from "../rpc-error.ts";
 import type { HttpExchange, HttpHead } from "./http-exchange.ts";
@@ -69,6 +70,7 @@ export class Http1Exchange implements HttpExchange {
         }
         const piece: unknown = request.read();
         if (piece instanceof Uint8Array) {
+          announceReceived(piece.length);
           yield piece;
         } else if (request.destroyed || socket.destroyed) {
           // A destroyed request never emits "end", even if all of its body has arrived.

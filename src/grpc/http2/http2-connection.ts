@@ -2,6 +2,7 @@ import type { Duplex } from "node:stream";
 import type { Clock } from "../../utils/clock.ts";
 import type { DeadlineTimers } from "../../utils/deadline.ts";
 import type { Logger } from "../../utils/logger.ts";
+import { announceReceived } from "../../utils/received-traffic.ts";
 import { TokenBucket } from "../../utils/token-bucket.ts";
 import { HEADER_LIST_BYTES_MAX, OUTPUT_PAUSE_BYTES } from "../limits.ts";
 import { FrameOutput } from "./frame-output.ts";
@@ -193,6 +194,7 @@ export class Http2Connection implements StreamOwner {
   }
 
   #receive(chunk: Buffer): void {
+    announceReceived(chunk.length);
     this.#chunkCount += 1;
     if (this.#isEnded) {
       this.#linger(chunk);

@@ -15,6 +15,8 @@ const WATCHED_BYTES: number = 128 * MIB;
 /** A collection is repeated only after this much growth, because the rest is not garbage. */
 const GROWTH_BYTES: number = 12 * MIB;
 const BEATS_WHILE_FAR = 10;
+/** It is also measured whenever this much has been received, because a burst delays the beats. */
+const RECEIVED_BYTES: number = 4 * MIB;
 
 export interface HeadroomDependencies {
   readonly clock: Pick<Clock, "every" | "now">;
@@ -28,20 +30,19 @@ export interface HeadroomDependencies {
  * Collects garbage before the kernel kills the process. V8 knows only the limit of its heap: it
  * keeps the pages of a past peak, and lets tens of MiB of dead Buffers pile up beside them. A
  * backup after a few large commands is enough for that to exceed the limit of a small member.
+ * The returned `received` takes the size of each large read from a socket.
  */
 export function keepHeadroom(
   { limitBytes }: { readonly limitBytes: number },
   { clock, usedBytes, collect, logger }: HeadroomDependencies,
-): void {
+): { readonly received: (bytes: number) => void } {
   const bytesMax = limitBytes - Math.min(HEADROOM.bytesMax, HEADROOM.share * limitBytes);
   /** The least memory that has been measured since the last collection. */
   let lowBytes = 0;
   let beatsToSkip = 0;
-  clock.every(BEAT_MS, () => {
-    if (beatsToSkip > 0) {
-      beatsToSkip -= 1;
-      return;
-    }
+  let receivedBytes = 0;
+  const measure = (): void => {
+    [beatsToSkip, receivedBytes] = [0, 0];
     const bytes = usedBytes() ?? 0;
     lowBytes = Math.min(lowBytes, bytes);
     if (bytes > bytesMax && bytes >= lowBytes + GROWTH_BYTES) {
@@ -57,7 +58,22 @@ export function keepHeadroom(
     } else if (bytes < limitBytes - WATCHED_BYTES) {
       beatsToSkip = BEATS_WHILE_FAR - 1;
     }
+  };
+  clock.every(BEAT_MS, () => {
+    if (beatsToSkip > 0) {
+      beatsToSkip -= 1;
+    } else {
+      measure();
+    }
   });
+  return {
+    received: (bytes) => {
+      receivedBytes += bytes;
+      if (receivedBytes >= RECEIVED_BYTES) {
+        measure();
+      }
+    },
+  };
 }
 
 /** Returns the resident memory without mapped files, or null if it cannot be read. */

@@ -48,6 +48,9 @@ const RANGE_ANSWER_BYTES_MAX = 16 * MIB;
  */
 const ANSWER_OVERHEAD_BYTES = 64 * 1024;
 
+/** Waiting writes may take one of these parts of the memory beyond the fixed costs. */
+const PROPOSALS = { parts: 14, besideBytes: 128 * MIB };
+
 /** The smallest memory limit with which a node can run. */
 export const MEMORY_LIMIT_MIB_MIN = 192;
 
@@ -57,6 +60,14 @@ export const MEMORY_LIMIT_MIB_MIN = 192;
  */
 export function isSmallNode({ limitBytes }: { readonly limitBytes: number }): boolean {
   return limitBytes < 512 * MIB;
+}
+
+/**
+ * Returns the memory for writes that wait to be committed. On its way to the log, the followers and
+ * the state, a write takes about five times its size, and that must fit beside a full heap.
+ */
+export function proposalBytesFor({ limitBytes }: { readonly limitBytes: number }): number {
+  return Math.floor((limitBytes - PROPOSALS.besideBytes) / PROPOSALS.parts);
 }
 
 export interface MemoryPlan {

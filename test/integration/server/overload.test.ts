@@ -10,7 +10,7 @@ import { pageText } from "../../support/fetch-page.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { inParallel, numbersBelow } from "../../support/in-parallel.ts";
 import { note } from "../../support/note.ts";
-import { newFolder, startNode } from "../../support/test-members.ts";
+import { newFolder, startCluster, startNode } from "../../support/test-members.ts";
 import { makeControlGroup } from "./control-group.ts";
 
 async function startMember(
@@ -122,6 +122,39 @@ describe("a member with more clients than it has memory for", () => {
       note(`${served} clients were served, and ${puts.filter(Boolean).length} puts at once`);
       expect(served).toBeGreaterThanOrEqual(promised);
       expect([(await node.status()).ready, crowd.endedStreams]).toEqual([true, 0]);
+    },
+  );
+
+  fullOnly?.it.for([
+    { limitMib: 256, count: 1500 },
+    { limitMib: 512, count: 4000 },
+  ])(
+    "leads $count clients through bursts of large puts, within $limitMib MiB",
+    async ({ limitMib, count }, { skip }) => {
+      if ((readOpenFilesMax() ?? 0) < 2.2 * count) {
+        skip("this needs a higher limit of open files");
+      }
+      const groups = times(3, () => makeControlGroup(limitMib * MIB, skip));
+      const cluster = await startCluster({
+        size: 3,
+        isDirect: true,
+        args: [`--memory-limit-mb=${limitMib}`, "--request-timeout-ms=600000"],
+        wrapperOf: (nodeId) => groups[nodeId - 1]?.wrapper ?? [],
+      });
+      using crowd = new ClientCrowd(cluster.node(1).addresses.client);
+      await inParallel(numbersBelow(count), 100, async () => {
+        const client = crowd.add();
+        expect([await client.watch(), await client.keepLease()]).toEqual([true, true]);
+      });
+      const put = { key: Buffer.from("large"), value: Buffer.alloc(1e6, 1) };
+
+      for (let burst = 0; burst < 4; burst += 1) {
+        const puts = crowd.clients.slice(0, 200).map((client) => client.call(KV.Put, put));
+        expect(await outcomesOf(puts)).toEqual(["8", "served"]);
+      }
+
+      await cluster.allApplied();
+      expect([crowd.clients.every(({ isOpen }) => isOpen), crowd.endedStreams]).toEqual([true, 0]);
     },
   );
 });

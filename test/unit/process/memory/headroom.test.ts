@@ -8,7 +8,7 @@ import { ManualClock } from "../../../support/manual-clock.ts";
 function startMember(liveMib: number) {
   const clock = new ManualClock();
   const member = { usedMib: 100, collections: 0, measurements: 0 };
-  keepHeadroom(
+  const { received } = keepHeadroom(
     { limitBytes: 256 * MIB },
     {
       clock,
@@ -28,7 +28,7 @@ function startMember(liveMib: number) {
     clock.advance(forMs);
     return member.collections;
   };
-  return { member, collectionsAt };
+  return { member, collectionsAt, received };
 }
 
 it("measures once a second far from the limit, and collects nothing", () => {
@@ -43,6 +43,16 @@ it("collects whenever it comes close to the limit", () => {
   expect(collectionsAt(192)).toBe(0);
   expect(collectionsAt(193)).toBe(1);
   expect(collectionsAt(193)).toBe(2);
+});
+
+it("collects during a burst that lets no timer run", () => {
+  const { member, received } = startMember(150);
+  member.usedMib = 200;
+
+  received(3 * MIB);
+  expect(member.measurements).toBe(0);
+  received(MIB);
+  expect(member.collections).toBe(1);
 });
 
 it("does not collect again and again while the memory is really in use", () => {
