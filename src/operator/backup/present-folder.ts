@@ -56,11 +56,11 @@ export function isReady(cluster: Pick<RaftCluster, "status">): boolean {
   return conditionOf(cluster, "Ready")?.status === "True";
 }
 
-/** A restore to a time finds a snapshot by the time in its name. */
+/** A restore to a time dates a snapshot to the end of the second in its name. */
 function snapshotTimeOf({ status }: RaftBackup): string | undefined {
   if (status?.phase !== "Complete") {
     return undefined;
   }
   const file = parseSnapshotName(status.location?.split("/").at(-1) ?? "");
-  return file === null ? status.startedAt : rfc3339(file.timeMs);
+  return file === null ? status.startedAt : rfc3339(file.timeMs + 1000);
 }

@@ -34,7 +34,7 @@ describe("the first backup", () => {
     world.nowMs += 600_000;
 
     expect((await world.schedule()).status).toMatchObject({
-      recoverableUntil: "2026-03-10T12:00:15Z",
+      recoverableUntil: "2026-03-10T12:00:16Z",
       nextTime: "2026-03-11T03:00:00Z",
     });
     expect(world.backupNames).toEqual([FIRST]);
