@@ -19,6 +19,8 @@ import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 
 const CLASS = "expandable";
 const STORAGE = { storageClassName: CLASS, size: "256Mi", growUpTo: "500Mi" };
+/** The class's volumes are in memory, which counts against the pods that write to them. */
+const RESOURCES = { requests: { memory: "256Mi" }, limits: { memory: "2Gi" } };
 /** These values of 1 MB exceed the original size, and fill the limit to more than 65 %. */
 const VALUES = 350;
 /** The operator looks at a cluster every 30 s, in which this writes a tenth of the first size. */
@@ -32,6 +34,7 @@ export const AUTOMATIC_GROWTH: Scenario = {
       const { kubernetes, step } = context;
       const namespace = await context.createNamespace("grow-up-to");
       const cluster = { namespace, name: "demo" };
+      const auxiliaryPods = { resources: RESOURCES };
       const s3 = { bucket: BUCKET, endpoint: server.endpoint, credentialsSecretName: "keys" };
       await step("three small volumes of a class that can expand", async () => {
         await createKeys(context, server, { namespace, name: "keys" });
@@ -44,7 +47,15 @@ export const AUTOMATIC_GROWTH: Scenario = {
           allowVolumeExpansion: true,
         });
         const backup = { schedule: "0 3 1 1 *", destination: { s3 } };
-        await kubernetes.apply(raftCluster(cluster, { replicas: 3, storage: STORAGE, backup }));
+        await kubernetes.apply(
+          raftCluster(cluster, {
+            replicas: 3,
+            storage: STORAGE,
+            resources: RESOURCES,
+            backup,
+            auxiliaryPods,
+          }),
+        );
         await waitReady(context, cluster);
       });
       await step("no write is refused, and the spec stays as it is", () => write(context, cluster));
@@ -66,7 +77,9 @@ kubectl raft member replace demo-2 --cluster demo --yes`;
       await step("a new cluster whose backup does not fit is restored all the same", async () => {
         const copy = { namespace, name: "copy" };
         const bootstrap = { restore: { backupName: "grown" } };
-        await kubernetes.apply(raftCluster(copy, { storage: STORAGE, bootstrap }));
+        await kubernetes.apply(
+          raftCluster(copy, { storage: STORAGE, resources: RESOURCES, bootstrap, auxiliaryPods }),
+        );
         await waitReady(context, copy, 600_000);
         await checkSize(context, copy, 0);
       });
