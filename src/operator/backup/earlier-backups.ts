@@ -20,6 +20,7 @@ import {
   type Listed,
   listBackups,
   type ListingDependencies,
+  NO_RESULT,
   notListed,
   parentText,
   recordedListing,
@@ -33,7 +34,7 @@ import type { RestoreSource } from "./restore-job.ts";
  * cluster writes a file every minute, even if no client writes.
  */
 const QUIET_MS = 90_000;
-const LIST_AGAIN_MS = { afterFailure: 30_000, whileWaiting: 300_000 };
+const LIST_AGAIN_MS = { afterLoss: 5000, afterFailure: 30_000, whileWaiting: 300_000 };
 const WATCH_EVERY_MS = 2000;
 /** A time in the far future would stay in Git, and turn the check off for every later accident. */
 const IGNORED_AHEAD_MAX_MS = 3_600_000;
@@ -127,7 +128,9 @@ async function judge(facts: Facts, client: KubeClient, signal: AbortSignal): Pro
   const { ifBackupsExist, ignoreBackupsOf = [] } = cluster.spec.bootstrap ?? {};
   const listedMs = Date.parse(listing.listedAt);
   if (listing.found === undefined) {
-    const listAgainMs = listedMs + LIST_AGAIN_MS.afterFailure;
+    // A lost result says nothing against the destination, which therefore needs no long rest.
+    const pause = listing.problem === NO_RESULT ? "afterLoss" : "afterFailure";
+    const listAgainMs = listedMs + LIST_AGAIN_MS[pause];
     return { kind: "wait", error: notListed(facts, listing), listAgainMs };
   }
   const folders = listing.found.filter(

@@ -37,6 +37,8 @@ const TEMPLATE_ANNOTATION = "raft.crabmq.io/listing";
 const POLLING = { youngMs: 20_000, whileYoungMs: 400, laterMs: 2000 };
 /** These limits also remove a Job that is left behind because `spec.backup` was removed. */
 const LIFETIME = { activeDeadlineSeconds: 1800, ttlSecondsAfterFinished: 600 };
+/** This is the problem if the pod was deleted before the operator read its result. */
+export const NO_RESULT = "the Job's pod has left no result";
 
 export interface ListingDependencies {
   readonly client: KubeClient;
@@ -233,5 +235,5 @@ function resultOf(
   });
   return Array.isArray(valueAt(result, "folders")) && found.every((one) => one !== null)
     ? { found }
-    : { problem: "the Job's pod has left no result" };
+    : { problem: NO_RESULT };
 }
