@@ -36,7 +36,7 @@ export class FolderContents {
     this.#options = options;
   }
 
-  /** @throws BackupError */
+  /** @throws BackupError if the backup folder cannot be read. */
   static async of(
     folder: ListedFolder,
     options: Pick<ListingOptions, "wantsCold"> = {},

@@ -44,7 +44,6 @@ export interface Download {
   readonly contentRange: string | null;
   /** The response's header Content-Length. */
   readonly contentLength: number | null;
-  /** The response's header Content-Type. */
   readonly contentType: string | null;
   readonly body: Readable;
 }

@@ -44,7 +44,7 @@ export function asProven(settings: PodSettings): ProvenTemplate {
   };
 }
 
-/** Returns the proven settings, or null if none are recorded or the CRD no longer allows them. */
+/** Returns the proven settings, or null if none are recorded or the present CRD refuses them. */
 export function provenSettings(cluster: RaftCluster): PodSettings | null {
   const proven = cluster.status?.rollout?.proven;
   if (proven === undefined) {

@@ -29,7 +29,7 @@ export async function resizeClaim(
     const stored = await client.mergePatch(ref, { metadata: { uid }, spec }, signal);
     const admitted = stored.spec?.resources?.requests?.["storage"];
     // The API server rounds fractions up, so whole bytes are compared.
-    const surplus = Math.ceil(quantityValue(admitted) ?? 0) - Math.ceil(quantityValue(size) ?? 0);
+    const surplus = Math.ceil(bytesOf(admitted)) - Math.ceil(bytesOf(size));
     if (surplus < 0) {
       throw new HostError(
         `admission lowers spec.resources.requests.storage of ${describeRef(ref)} from ${size} to ${admitted}: change the webhook or policy that does this, or lower spec.storage.size`,

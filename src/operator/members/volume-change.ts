@@ -6,8 +6,7 @@ import {
 } from "../crd/api-types.ts";
 import { type ClaimTemplateFacts, isTemplateOutdated } from "../crd/claim-template.ts";
 import { activeRestore } from "../crd/restore.ts";
-import { quantityValue } from "../crd/schema.ts";
-import { volumeSizeOf } from "../crd/volume-size.ts";
+import { bytesOf, volumeSizeOf } from "../crd/volume-size.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { VolumeObservation } from "../facts/host.ts";
 import { type OrdinalFacts, wantedOrdinals } from "./ordinals.ts";
@@ -149,7 +148,7 @@ export function isOutdated(
   { claim, bytes, requestedBytes }: VolumeObservation,
   { storageClassName, size }: VolumeChangeStatus,
 ): boolean {
-  const wantedBytes = Math.floor(quantityValue(size) ?? 0);
+  const wantedBytes = Math.floor(bytesOf(size));
   return (
     claim !== undefined &&
     ((storageClassName !== undefined && claim.storageClassName !== storageClassName) ||

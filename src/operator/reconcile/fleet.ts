@@ -15,7 +15,7 @@ export interface FleetMember {
 export interface FleetDependencies {
   /** Returns all clusters, or null while the watch may be missing changes. */
   readonly clusters: () => readonly FleetMember[] | null;
-  /** Unix time in milliseconds. */
+  /** Returns the present time, as Unix time in milliseconds. */
   readonly now: () => number;
 }
 
