@@ -1,9 +1,13 @@
-import type { Clock } from "./clock.ts";
+import { type Clock, SystemClock } from "./clock.ts";
 import { onAbort } from "./on-abort.ts";
 
 /**
  * A signal that aborts with its parent or at the timeout, whichever comes first. Unlike
  * `AbortSignal.any`, it leaves nothing behind on a parent that lives as long as the process.
+ * Dispose of it only after the response's body has been read.
+ *
+ * Use it instead of `AbortSignal.timeout`. Node.js 20 collects such a signal as garbage if only
+ * `AbortSignal.any` refers to it, and the timeout then never fires.
  */
 export class CallDeadline implements Disposable {
   readonly #clock: Clock;
@@ -14,15 +18,17 @@ export class CallDeadline implements Disposable {
 
   constructor(
     options: { readonly timeoutMs: number },
-    dependencies: { readonly parent: AbortSignal; readonly clock: Clock },
+    dependencies: { readonly parent?: AbortSignal; readonly clock?: Clock } = {},
   ) {
-    const { parent, clock } = dependencies;
+    const { parent, clock = new SystemClock() } = dependencies;
     this.#clock = clock;
-    if (parent.aborted) {
+    if (parent?.aborted === true) {
       this.#controller.abort(parent.reason);
       return;
     }
-    this.#listening = onAbort(parent, () => this.#controller.abort(parent.reason));
+    if (parent !== undefined) {
+      this.#listening = onAbort(parent, () => this.#controller.abort(parent.reason));
+    }
     this.extend(options.timeoutMs);
   }
 
@@ -39,7 +45,7 @@ export class CallDeadline implements Disposable {
   extend(timeoutMs: number): void {
     this.#timer?.[Symbol.dispose]();
     this.#timer = this.#clock.after(timeoutMs, () => {
-      this.#expired = true;
+      this.#expired ||= !this.signal.aborted;
       this.#controller.abort(new DOMException("the time is up", "TimeoutError"));
     });
   }

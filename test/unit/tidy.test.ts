@@ -503,6 +503,11 @@ describe("the sources", () => {
     expect(findInCode(/^\s*export \* from/m)).toEqual([]);
   });
 
+  // On Node.js 20, a garbage collection can cancel the timer of such a signal.
+  it("uses CallDeadline instead of AbortSignal.timeout", () => {
+    expect(findInCode(/\bAbortSignal\s*\.timeout\b/)).toEqual([]);
+  });
+
   it("has no enum", () => {
     expect(findInCode(/^\s*(?:export )?(?:const )?enum /m)).toEqual([]);
   });

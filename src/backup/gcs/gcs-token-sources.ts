@@ -9,6 +9,7 @@ import type { BucketAgents } from "../buckets/bucket-store.ts";
 import type { Token } from "../buckets/token-cache.ts";
 import { type Credentials, type FileCredentials, requireRsaKey } from "./gcs-credentials.ts";
 import { hideSecrets, type HttpReply, readReply, sendRequest } from "./gcs-http.ts";
+import { CallDeadline } from "../../utils/call-deadline.ts";
 
 const SCOPE = "https://www.googleapis.com/auth/devstorage.read_write";
 const METADATA_PATH = "/computeMetadata/v1/instance/service-accounts/default/token";
@@ -83,7 +84,8 @@ export async function askMetadataServer(
   const source = `the metadata server ${host}`;
   // The shared agents bypass a proxy only for loopback and link-local addresses, not for names.
   const direct = new Agent();
-  const signal = AbortSignal.timeout(waitMaxMs);
+  using deadline = new CallDeadline({ timeoutMs: waitMaxMs });
+  const { signal } = deadline;
   let reply: HttpReply;
   try {
     const url = new URL(`http://${host}${METADATA_PATH}`);

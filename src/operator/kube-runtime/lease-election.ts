@@ -347,7 +347,7 @@ export class LeaseElection {
   async #release(): Promise<void> {
     const deadline = new CallDeadline(
       { timeoutMs: this.#options.retryPeriodMs },
-      { parent: new AbortController().signal, clock: this.#clock },
+      { clock: this.#clock },
     );
     try {
       // Read the Lease again to get its current resourceVersion before releasing it. This process's

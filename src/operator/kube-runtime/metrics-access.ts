@@ -6,6 +6,7 @@ import { HostError } from "../crd/host-error.ts";
 import { isRecord, valueAt } from "../../utils/json.ts";
 import type { KubeClient } from "./kube-client.ts";
 import type { ResourceKind } from "./kube-object.ts";
+import { CallDeadline } from "../../utils/call-deadline.ts";
 
 /**
  * The TokenReview kind, with which the operator authenticates requests for its metrics. The
@@ -114,7 +115,8 @@ export class MetricsAccess {
   }
 
   async #review(token: string): Promise<AccessStatus> {
-    const signal = AbortSignal.timeout(this.#options.timeoutMs);
+    using deadline = new CallDeadline({ timeoutMs: this.#options.timeoutMs });
+    const { signal } = deadline;
     try {
       const status = await this.#ask(token, signal);
       this.#failure = null;

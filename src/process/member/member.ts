@@ -23,6 +23,7 @@ import { readVersion } from "../version.ts";
 import { beginCluster } from "./begin-cluster.ts";
 import { createEmbeddedClient, type EmbeddedClientOptions } from "./embedded-client.ts";
 import { checkMemberOptions, type MemberOptions } from "./member-options.ts";
+import { CallDeadline } from "../../utils/call-deadline.ts";
 
 const CLUSTER_ID_DEFAULT = "raftcluster";
 const REQUEST_MS_MAX = 10_000;
@@ -122,9 +123,8 @@ export class Member {
     { timeoutMs = REQUEST_MS_MAX }: { readonly timeoutMs?: number } = {},
   ): Promise<unknown> {
     await this.node.read({ deadlineMs: performance.now() + timeoutMs });
-    const answer = await this.node.query(encodeJson(request), {
-      signal: timeoutMs < Infinity ? AbortSignal.timeout(timeoutMs) : new AbortController().signal,
-    });
+    using deadline = new CallDeadline({ timeoutMs });
+    const answer = await this.node.query(encodeJson(request), { signal: deadline.signal });
     return decodeJson(answer)?.value;
   }
 

@@ -5,6 +5,7 @@ import type { KubeConfig } from "../../../operator/kube-runtime/client-node.ts";
 import { errorText } from "../../../utils/thrown.ts";
 import type { PodPort, PodResponse } from "./pod-proxy.ts";
 import { forwardPort } from "./port-forward.ts";
+import { CallDeadline } from "../../../utils/call-deadline.ts";
 
 const FORBIDDEN = { code: "FORBIDDEN", what: "pods/portforward" } as const;
 const UNAVAILABLE = { code: "UNAVAILABLE", retryAfterMs: null } as const;
@@ -44,16 +45,16 @@ export class ForwardedPods {
       this.#addresses.get(key) ?? forwardPort(target, { config: this.#config, failed });
     this.#addresses.set(key, address);
     this.#failures.delete(key);
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]);
+    using deadline = new CallDeadline({ timeoutMs }, { parent: signal });
     try {
       const url = `http://${await address}${path}`;
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
-        get(url, { agent: false, signal: limit }, resolve).on("error", reject);
+        get(url, { agent: false, signal: deadline.signal }, resolve).on("error", reject);
       });
       return { status: response.statusCode ?? 0, text: await text(response) };
     } catch (error) {
       signal.throwIfAborted();
-      const why = limit.aborted ? `${podName} does not answer` : errorText(error);
+      const why = deadline.expired ? `${podName} does not answer` : errorText(error);
       throw this.#failures.get(key) ?? new HostError(why, UNAVAILABLE, { cause: error });
     }
   }

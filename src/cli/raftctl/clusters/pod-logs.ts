@@ -7,6 +7,7 @@ import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { KubernetesClusters } from "./kubernetes-clusters.ts";
+import { CallDeadline } from "../../../utils/call-deadline.ts";
 
 /** The statuses for a pod that does not exist, and for a container that has not run. */
 const NO_LOG: readonly number[] = [400, 404];
@@ -29,9 +30,10 @@ export async function podLogs(
   const readLog = async (pod: string, previous: boolean): Promise<string> => {
     const query = `container=${CONTAINER_NAME}&previous=${previous}&tailLines=${LINES_MAX}&limitBytes=${bytesMax}`;
     const url = `/api/v1/namespaces/${namespace}/pods/${pod}/log?${query}`;
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(timeoutSeconds(command) * 1000)]);
+    const timeoutMs = timeoutSeconds(command) * 1000;
+    using deadline = new CallDeadline({ timeoutMs }, { parent: signal });
     const { code, text } = await transport
-      .send({ method: "GET", url }, limit)
+      .send({ method: "GET", url }, deadline.signal)
       .then(async (response) => ({ code: response.status, text: await response.text() }))
       .catch((error: unknown) => {
         signal.throwIfAborted();

@@ -4,6 +4,7 @@ import { textAt } from "../../../utils/json.ts";
 import { errorOfConnection } from "../../../operator/kube-runtime/kube-error.ts";
 import { ClientNodeTransport } from "../../../operator/kube-runtime/kube-transport.ts";
 import type { Clock } from "../../../utils/clock.ts";
+import { CallDeadline } from "../../../utils/call-deadline.ts";
 
 export interface PodPort {
   readonly podName: string;
@@ -43,18 +44,18 @@ export class PodProxy {
     const { path, body, timeoutMs } = request;
     const pod = `${isSecure ? "https:" : ""}${podName}:${port}`;
     const url = `/api/v1/namespaces/${this.#namespace}/pods/${pod}/proxy${path}`;
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]);
+    using deadline = new CallDeadline({ timeoutMs }, { parent: signal });
     try {
       const response = await this.#transport.send(
         body === undefined ? { method: "GET", url } : { method: "POST", url, body },
-        limit,
+        deadline.signal,
       );
       const text = await response.text();
       this.#requireAnswerOfPod(podName, { status: response.status, text });
       return { status: response.status, text };
     } catch (error) {
       signal.throwIfAborted();
-      if (limit.aborted) {
+      if (deadline.expired) {
         // The API server waits for a pod that it cannot reach, so a timeout does not mean that the
         // API server itself is down.
         const detail = { code: "UNAVAILABLE", retryAfterMs: null } as const;

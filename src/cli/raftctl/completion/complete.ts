@@ -4,6 +4,7 @@ import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { takesValue } from "../shell/options.ts";
 import { type Candidate, type Candidates, findCandidates } from "./candidates.ts";
+import { CallDeadline } from "../../../utils/call-deadline.ts";
 
 /** The shell is frozen while it waits, so an API server that is slower gives no names. */
 const KUBERNETES_TIMEOUT_MS = 2000;
@@ -65,8 +66,8 @@ async function clusterNames(context: CommandContext): Promise<readonly string[]>
   const accepted = command.spec.options;
   if (accepted.includes("kubeconfig") && (!accepted.includes("dir") || isInKubernetes(context))) {
     const { KubernetesClusters } = await import("../clusters/kubernetes-clusters.ts");
-    const limit = AbortSignal.any([signal, AbortSignal.timeout(KUBERNETES_TIMEOUT_MS)]);
-    const found = await new KubernetesClusters(command, context).find(null, limit);
+    using deadline = new CallDeadline({ timeoutMs: KUBERNETES_TIMEOUT_MS }, { parent: signal });
+    const found = await new KubernetesClusters(command, context).find(null, deadline.signal);
     return found.map(({ metadata }) => metadata.name);
   }
   const { listClusters, namespaceOf, rootFolder } = await import("../clusters/local-clusters.ts");

@@ -31,6 +31,7 @@ import { nodeEnvironment } from "../shell/node-command.ts";
 import { keptSentence, requireCluster } from "./local-get.ts";
 import { confirm } from "../shell/confirm.ts";
 import { resultLine } from "../shell/result.ts";
+import { CallDeadline } from "../../../utils/call-deadline.ts";
 
 const POLL_MS = 100;
 
@@ -136,8 +137,8 @@ async function finishDeletion(
   context: CommandContext,
   { root, key, timeoutMs }: Deletion,
 ): Promise<void> {
-  const deadline = AbortSignal.timeout(timeoutMs);
-  const signal = AbortSignal.any([context.signal, deadline]);
+  using deadline = new CallDeadline({ timeoutMs }, { parent: context.signal });
+  const { signal } = deadline;
   while (!signal.aborted && (await readCluster(root, key)) !== null) {
     if ((await runLock(clusterFolder(root, key)).holder()) === null) {
       await deletingOperator(context, { root, key }).run(signal);

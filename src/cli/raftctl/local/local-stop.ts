@@ -10,6 +10,7 @@ import type { CommandContext } from "../shell/context.ts";
 import { findCluster, isUp } from "../clusters/local-clusters.ts";
 import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { resultLine } from "../shell/result.ts";
+import { CallDeadline } from "../../../utils/call-deadline.ts";
 
 const POLL_MS = 50;
 const ORPHAN_GRACE_MS = 10_000;
@@ -48,9 +49,9 @@ async function endSupervisor(
     return;
   }
   signalProcess(holder, "SIGTERM");
-  const deadline = AbortSignal.timeout(timeoutSeconds * 1000);
+  using deadline = new CallDeadline({ timeoutMs: timeoutSeconds * 1000 });
   while ((await lock.holder())?.pid === holder.pid) {
-    if (deadline.aborted) {
+    if (deadline.expired) {
       throw new CliError(
         `${key.name} is not stopped after ${timeoutSeconds} seconds: process ${holder.pid} is still stopping it`,
         EXIT_CODE.unavailable,

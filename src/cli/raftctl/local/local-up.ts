@@ -39,6 +39,7 @@ import {
   createCrashPointHook,
   parseCrashPoint,
 } from "../../../utils/crash-point.ts";
+import { CallDeadline } from "../../../utils/call-deadline.ts";
 
 const STOP_GRACE_MS = 15_000;
 const CLIENT_PORT_DEFAULT = 2379;
@@ -251,9 +252,9 @@ async function leaveRunning(
       ? `${name} keeps running as process ${holder?.pid}; ${stop} stops it`
       : `${name} runs in the background as process ${supervisor.pid}; ${stop} stops it; its log is ${supervisor.logFile}`,
   );
-  const deadline = AbortSignal.timeout(timeoutSeconds * 1000);
+  using deadline = new CallDeadline({ timeoutMs: timeoutSeconds * 1000 }, { parent: signal });
   const over = new AbortController();
-  const waiting = AbortSignal.any([signal, deadline, over.signal]);
+  const waiting = AbortSignal.any([deadline.signal, over.signal]);
   try {
     const cluster = await Promise.race([
       untilUsable(context, {

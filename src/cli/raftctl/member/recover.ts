@@ -29,6 +29,7 @@ import {
   type RevisionOutlook,
 } from "./recovery-notes.ts";
 import { activeRestore } from "../../../operator/crd/restore.ts";
+import { CallDeadline } from "../../../utils/call-deadline.ts";
 
 const ASK_DEADLINE_MS = 5000;
 const WITHDRAW_MAX_MS = 10_000;
@@ -247,6 +248,7 @@ async function askOperator(run: Run, chosen: Survivor, sinceMs: number): Promise
   });
   const withdraw = async (): Promise<boolean> => {
     let isWithdrawn = false;
+    using deadline = new CallDeadline({ timeoutMs: WITHDRAW_MAX_MS });
     await cluster.request(
       RECOVER_FROM,
       ({ metadata, status }) => {
@@ -254,7 +256,7 @@ async function askOperator(run: Run, chosen: Survivor, sinceMs: number): Promise
         isWithdrawn = present === text && status?.recovery?.storeID !== storeId;
         return isWithdrawn ? null : present;
       },
-      AbortSignal.timeout(WITHDRAW_MAX_MS),
+      deadline.signal,
     );
     return isWithdrawn;
   };

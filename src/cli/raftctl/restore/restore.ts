@@ -38,6 +38,7 @@ import {
   withoutRequest,
 } from "./own-request.ts";
 import { backupText, newPodNames, planLines } from "./restore-plan.ts";
+import { CallDeadline } from "../../../utils/call-deadline.ts";
 
 /** How long the operator may take to notice a request, which includes a change of its leader. */
 const NOTICE_MAX_MS = 90_000;
@@ -337,7 +338,8 @@ async function cancel(run: Run): Promise<ExitCode> {
 }
 
 async function interrupted(run: Run): Promise<CliError> {
-  const signal = AbortSignal.timeout(WITHDRAW_MAX_MS);
+  using deadline = new CallDeadline({ timeoutMs: WITHDRAW_MAX_MS });
+  const { signal } = deadline;
   // With --continue, the request is another command's, which may still be waiting at its prompt.
   const isOwn = !run.context.command.flags.has("continue");
   if (!isOwn || !(await withdraw(run, { keepsConfirmed: true, signal }))) {

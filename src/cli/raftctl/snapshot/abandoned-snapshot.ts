@@ -13,6 +13,7 @@ import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { Refusal } from "../shell/refusal.ts";
 import type { NodeAnswer } from "../status/cluster-view.ts";
 import { askNodes } from "../status/node-answers.ts";
+import { CallDeadline } from "../../../utils/call-deadline.ts";
 
 const ASK_DEADLINE_MS = 5000;
 const LOOK_EVERY_MS = 2000;
@@ -120,7 +121,8 @@ async function inKubernetes<T>(
     }
   } finally {
     if (isStarted) {
-      await clusters.runAbandonedMembers(resource, before, AbortSignal.timeout(UNDO_MAX_MS));
+      using deadline = new CallDeadline({ timeoutMs: UNDO_MAX_MS });
+      await clusters.runAbandonedMembers(resource, before, deadline.signal);
     }
   }
 }

@@ -2,6 +2,7 @@ import type { ClusterView } from "./cluster-view.ts";
 import type { VolumeUse } from "./member-view.ts";
 import { parseGauges, volumeUseOf } from "./node-gauges.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
+import { CallDeadline } from "../../../utils/call-deadline.ts";
 
 /** How full the volumes of a local cluster are, by pod. Nodes that do not answer are left out. */
 export async function askVolumes(
@@ -36,9 +37,9 @@ async function volumeAt(
   url: string,
   { deadlineMs, signal }: { readonly deadlineMs: number; readonly signal: AbortSignal },
 ): Promise<VolumeUse | null> {
-  const limit = AbortSignal.any([signal, AbortSignal.timeout(deadlineMs)]);
+  using deadline = new CallDeadline({ timeoutMs: deadlineMs }, { parent: signal });
   try {
-    const response = await fetch(url, { signal: limit });
+    const response = await fetch(url, { signal: deadline.signal });
     return volumeUseOf(parseGauges(await response.text()));
   } catch {
     signal.throwIfAborted();
