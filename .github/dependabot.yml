@@ -11,7 +11,7 @@ updates:
       compatible:
         update-types: [minor, patch]
     ignore:
-      # docs/decisions/binding.md says what an update of RocksDB's binding must check.
+      # docs/decisions/storage.md says what an update of RocksDB's binding must check.
       - dependency-name: rocksdb
       - dependency-name: "@nxtedition/rocksdb"
       # Later versions of these, or of their dependencies, do not support Node.js 20.

@@ -379,7 +379,7 @@ export class MessageRouter {
 
   /**
    * Steps, sends and applies whatever needs nothing from the sync of new entries, until that ends.
-   * `docs/decisions/syncs.md` has the safety argument.
+   * `docs/decisions/consensus.md` has the safety argument.
    */
   async #workDuringSync(writing: Promise<unknown>): Promise<void> {
     const { core, storage, slice, yieldToIo } = this.#dependencies;

@@ -355,8 +355,8 @@ export class RawNode {
   /**
    * Takes the place of `ready` if all that has to be stored is commands at the end of the log, and
    * otherwise returns null. Until `advanceAppend`, the host may then step what `mayStepDuringSync`
-   * allows, and call `readyDuringSync`. `docs/decisions/syncs.md` argues why each condition is
-   * needed.
+   * allows, and call `readyDuringSync`. `docs/decisions/consensus.md` argues why each condition
+   * is needed.
    */
   readyToAppend(): AppendReady | null {
     assert(this.#outstanding === null, "Ready {} is still outstanding", this.#readyNumber);

@@ -5,7 +5,7 @@ import { StorageError } from "../types.ts";
 
 /**
  * The native functions of the RocksDB binding that are used here (the dependency named `rocksdb`,
- * pinned to one version). docs/decisions/binding.md says what an update must check.
+ * pinned to one version). docs/decisions/storage.md says what an update must check.
  *
  * The binding's own class is not used, because it is made for asynchronous use: its batches keep
  * every operation twice, and its iterators stay registered until an asynchronous close.

@@ -6,17 +6,14 @@ import { isBroken } from "./markdown.ts";
 
 /**
  * The links to the manual in the alerts, messages, CRDs and chart of the supported release, whose
- * installations keep showing them. To list the links of a new release, run:
+ * installations keep showing them. To list the links of a new release, run this command, and leave
+ * out those that are only in comments:
  *
  *     git grep -hoE 'docs/[a-z/-]+\.md(#[a-z0-9_-]+)?' COMMIT -- src charts crds manifests ':!*.md'
  */
 const RELEASED = {
   version: "0.7.0",
   links: [
-    "docs/decisions/binding.md",
-    "docs/decisions/syncs.md",
-    "docs/extending/clients.md",
-    "docs/extending/http.md",
     "docs/operating/damage.md",
     "docs/operating/installing.md#without-a-container",
     "docs/operating/installing.md#without-helm",

@@ -3,7 +3,7 @@ mutants:
   - name: overlap-in-a-new-term
     group: sync
     rule: "a new term or vote is stored before anything overtakes a write"
-    source: "docs/decisions/syncs.md"
+    source: "docs/decisions/consensus.md"
     killedBy: sim
     profile: slow-syncs
     edits:
@@ -15,7 +15,7 @@ mutants:
   - name: overlap-with-a-truncation
     group: sync
     rule: "nothing goes on while entries are being replaced"
-    source: "docs/decisions/syncs.md"
+    source: "docs/decisions/consensus.md"
     killedBy: sim
     profile: slow-syncs
     edits:
@@ -27,7 +27,7 @@ mutants:
   - name: change-stored-without-commit
     group: sync
     rule: "a change of membership is stored together with the commit index"
-    source: "docs/decisions/syncs.md"
+    source: "docs/decisions/consensus.md"
     killedBy: sim
     profile: slow-syncs
     edits:
@@ -39,7 +39,7 @@ mutants:
   - name: acknowledged-during-the-sync
     group: sync
     rule: "an acknowledgement waits for the sync of its entries"
-    source: "docs/decisions/syncs.md"
+    source: "docs/decisions/consensus.md"
     killedBy: sim
     profile: slow-syncs
     edits:
@@ -51,7 +51,7 @@ mutants:
   - name: other-terms-during-a-sync
     group: sync
     rule: "only messages of the current term are stepped during a sync"
-    source: "docs/decisions/syncs.md"
+    source: "docs/decisions/consensus.md"
     killedBy: sim
     profile: slow-syncs
     edits:
@@ -63,7 +63,7 @@ mutants:
   - name: elections-during-a-sync
     group: sync
     rule: "votes and transfers wait for the sync"
-    source: "docs/decisions/syncs.md"
+    source: "docs/decisions/consensus.md"
     killedBy: sim
     profile: slow-syncs
     edits:
@@ -75,7 +75,7 @@ mutants:
   - name: unsynced-entries-applied
     group: sync
     rule: "only durable entries are applied during a sync"
-    source: "docs/decisions/syncs.md"
+    source: "docs/decisions/consensus.md"
     killedBy: sim
     profile: slow-syncs
     edits:
@@ -87,7 +87,7 @@ mutants:
   - name: change-applied-during-a-sync
     group: sync
     rule: "a change of membership is not applied during a sync"
-    source: "docs/decisions/syncs.md"
+    source: "docs/decisions/consensus.md"
     killedBy: sim
     profile: slow-syncs
     edits:
@@ -99,7 +99,7 @@ mutants:
   - name: commit-stored-beyond-the-log
     group: sync
     rule: "the stored commit index does not pass the stored log"
-    source: "docs/decisions/syncs.md"
+    source: "docs/decisions/consensus.md"
     killedBy: sim
     profile: slow-syncs
     edits:
@@ -111,7 +111,7 @@ mutants:
   - name: leader-commits-unsynced-entries
     group: sync
     rule: "a leader commits only what it has stored"
-    source: "docs/decisions/syncs.md"
+    source: "docs/decisions/consensus.md"
     killedBy: sim
     profile: slow-syncs
     edits:
@@ -123,7 +123,7 @@ mutants:
   - name: stepping-through-a-hung-disk
     group: sync
     rule: "a member falls silent if its sync hangs"
-    source: "docs/decisions/syncs.md"
+    source: "docs/decisions/consensus.md"
     killedBy: sim
     profile: slow-syncs
     edits:

@@ -1,4 +1,4 @@
-/** What the storage assumes about RocksDB's binding. See docs/decisions/binding.md. */
+/** What the storage assumes about RocksDB's binding. See docs/decisions/storage.md. */
 import { readFileSync, statSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -30,10 +30,10 @@ async function open(): Promise<RocksDb> {
   return db;
 }
 
-it("has the version for which the checks in docs/decisions/binding.md were made", () => {
+it("has the version for which the checks in docs/decisions/storage.md were made", () => {
   const { name, version } = JSON.parse(readFileSync("node_modules/rocksdb/package.json", "utf8"));
 
-  expect(readFileSync("docs/decisions/binding.md", "utf8")).toContain(`\`${name}@${version}\``);
+  expect(readFileSync("docs/decisions/storage.md", "utf8")).toContain(`\`${name}@${version}\``);
 });
 
 it.each([true, false])("has written a batch when batch_write returns (sync: %s)", async (sync) => {
