@@ -88,9 +88,7 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   "--encryption-key backup.key":
     "needs that key; test/integration/local/backup-encryption.test.ts runs such commands",
   "age --decrypt": "needs a file of that name; the same test decrypts one with age",
-  "save az://": "needs an account at Azure; backup pods of a scenario run it against an emulator",
   "add-iam-policy-binding": "needs a project at Google",
-  "generic gcs-credentials": "needs a key from Google; a scenario creates such a Secret",
   "raftbackup/demo-now": "needs a bucket; the scenario of the production page makes such a backup",
   "trial-restore demo": "needs scheduled backups; unit tests run the command",
   "restore demo --to-time":
