@@ -1,9 +1,10 @@
+/** This section of the installation page continues the README, with the cluster that it creates. */
+export const FIRST_CLUSTER_SECTION = "Try a first cluster";
+
 /** The pages with commands for Kubernetes, by what they find when their first command runs. */
 export const PAGES = {
   /** No operator. */
   nothing: ["README.md", "docs/operating/installing.md", "docs/operating/upgrading.md"],
-  /** What the commands of the README have created. */
-  first: ["docs/operating/first-cluster.md"],
   /** Only an operator, because these pages create their own clusters. */
   production: ["docs/operating/production.md"],
   users: ["docs/using/users.md"],

@@ -9,7 +9,7 @@ import {
   waitReady,
 } from "../clients.ts";
 import { type KubernetesObject, waitFor } from "../kubernetes.ts";
-import { PAGES } from "../manual-pages.ts";
+import { FIRST_CLUSTER_SECTION, PAGES } from "../manual-pages.ts";
 import {
   commandsOf,
   forThisCluster,
@@ -181,7 +181,10 @@ async function objectsOf({ kubernetes }: ScenarioContext, cluster: ClusterRef): 
 }
 
 function blockText(name: keyof typeof BLOCKS): string {
-  const blocks = readCommands(INSTALL_PAGE, "kubernetes");
+  // The scenario of the README runs the section that is left out here.
+  const blocks = readCommands(INSTALL_PAGE, "kubernetes").filter(
+    ({ heading }) => heading !== FIRST_CLUSTER_SECTION,
+  );
   check(blocks.length === Object.keys(BLOCKS).length, `BLOCKS must list all of ${INSTALL_PAGE}`);
   return onlyBlockWith(blocks, BLOCKS[name]).text;
 }

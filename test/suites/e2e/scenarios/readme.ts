@@ -1,11 +1,12 @@
 import { join } from "node:path";
-import { PAGES } from "../manual-pages.ts";
-import { commandsOf, inManualFolder, runManual, unableToFollow } from "../manual-shell.ts";
+import { onlyBlockWith, readCommands } from "../../../support/manual.ts";
+import { FIRST_CLUSTER_SECTION, PAGES } from "../manual-pages.ts";
+import { forThisCluster, inManualFolder, runManual, unableToFollow } from "../manual-shell.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 
 /**
- * Runs every command of the README for Kubernetes and of the page that continues it in one shell,
- * in a new namespace instead of `default`.
+ * Runs every command of the README for Kubernetes and of the section that continues it in one
+ * shell, in a new namespace instead of `default`, and then uninstalls the operator.
  */
 export const README: Scenario = {
   name: "the README's commands as they stand there",
@@ -16,6 +17,18 @@ export const README: Scenario = {
   },
 };
 
+function readScript(): string {
+  const [readme, installing] = PAGES.nothing;
+  const blocks = readCommands(installing, "kubernetes");
+  return [
+    ...readCommands(readme, "kubernetes"),
+    ...blocks.filter(({ heading }) => heading === FIRST_CLUSTER_SECTION),
+    onlyBlockWith(blocks, "helm uninstall"),
+  ]
+    .map(({ text }) => text)
+    .join("");
+}
+
 /** Returns what the commands printed. */
 async function followReadme(context: ScenarioContext): Promise<string> {
   const { kubernetes, operator, step } = context;
@@ -24,9 +37,8 @@ async function followReadme(context: ScenarioContext): Promise<string> {
   // run`.
   const standard = "pod-security.kubernetes.io/enforce-";
   await kubernetes.kubectl(["label", "namespace", namespace, standard]);
-  const pages = ["README.md", ...PAGES.first];
-  const script = pages.flatMap((page) => commandsOf(context, page, namespace)).join("");
-  check(script.includes("helm install") && script.includes("helm uninstall"), "the page changed");
+  const script = forThisCluster(context, readScript(), namespace);
+  check(script.includes("helm install") && script.includes("delete raft demo"), "the page changed");
   try {
     await step("no operator, and a definition that any release may take over", async () => {
       await operator.remove();
