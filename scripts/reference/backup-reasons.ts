@@ -36,7 +36,7 @@ export const BACKUP_REASONS: ReasonTexts<BackupReason> = {
   ],
   JobFailed: ["The Job has failed, and Kubernetes gave no reason.", TRY_AGAIN],
   Copied: [
-    "The resource is [a copy](../operating/namespace-restore.md) of a backup whose result was not recorded, so it does not run again. The schedule ignores it.",
+    "The resource is [a copy](../operating/something-is-lost.md#restore-a-namespace) of a backup whose result was not recorded, so it does not run again. The schedule ignores it.",
     "Its snapshot may be in the backup folder. You can delete the resource.",
   ],
   JobDeleted: [

@@ -16,7 +16,7 @@ export const EVENTS: {
         "Look up [the backup's reason](#raftbackup).",
       ],
       BackupNotRecorded: [
-        "The operator may not patch `RaftBackup`s, so [a copy](../operating/namespace-restore.md) of this one would lose its result, and might run again. The backup itself is not affected.",
+        "The operator may not patch `RaftBackup`s, so [a copy](../operating/something-is-lost.md#restore-a-namespace) of this one would lose its result, and might run again. The backup itself is not affected.",
         "Give the operator the [permissions](permissions.md) of its release.",
       ],
       BackupFailed: [
@@ -94,7 +94,7 @@ export const EVENTS: {
         "The operator has found an existing cluster on the volumes and taken it over, for example after the `RaftCluster` was created again.",
       ],
       RestoreSkipped: [
-        "The resource was [created again](../operating/namespace-restore.md) with the `spec.bootstrap.restore` that its cluster once began with. The cluster continues on its volumes, and nothing was restored.",
+        "The resource was [created again](../operating/something-is-lost.md#restore-a-namespace) with the `spec.bootstrap.restore` that its cluster once began with. The cluster continues on its volumes, and nothing was restored.",
       ],
       SecretsReplaced: [
         "The new cluster does not continue the data of the deleted one, so it gets new CAs and a new admin token instead of [the retained ones](../operating/something-is-lost.md#retained-secrets).",
