@@ -66,7 +66,7 @@ export const USER_REASONS: ReasonTexts<UserVerdict["reason"]> = {
     "Upgrade the members, or change the RaftUser as the message says.",
   ],
   Refused: [
-    "The Kubernetes API server or the cluster's leader has refused a request of the operator. If it was the request to [fence a moved tenant again](../operating/moving-tenants.md#if-the-old-cluster-is-restored), the user cannot log in.",
+    "The Kubernetes API server or the cluster's leader has refused a request of the operator. If it was the request to [fence a moved tenant again](../operating/migration.md#if-the-old-cluster-is-restored), the user cannot log in.",
     "Correct the cause that the message quotes, such as a missing permission or a quota.",
   ],
 };

@@ -2,7 +2,7 @@ import { writeToBoth } from "../acknowledged-writes.ts";
 import { blockWith, MirrorBench } from "../mirror-bench.ts";
 import { check, type Scenario } from "../scenario.ts";
 
-const PAGE = "docs/operating/moving-tenants.md";
+const PAGE = "docs/operating/migration.md";
 const ROLLBACK_PAGE = "docs/operating/promotion.md";
 
 export const MIRROR_TENANT: Scenario = {
