@@ -84,7 +84,7 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       text: "etcdserver: too many requests",
       code: "RESOURCE_EXHAUSTED",
       meaning:
-        "A queue of the member is full, or the user has exceeded its call rate or its [fair share](fair-sharing.md).",
+        "A queue of the member is full, or the user has exceeded its call rate or its [fair share](tenants.md#fair-sharing).",
       retry: "Yes, with backoff.",
     },
     {
@@ -289,7 +289,7 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       text: "etcdserver: …: wait with fewer calls, or use another member",
       code: "UNAVAILABLE",
       meaning:
-        "The user's waiting calls held more than its [fair share](fair-sharing.md) of the memory, and another user needed it.",
+        "The user's waiting calls held more than its [fair share](tenants.md#fair-sharing) of the memory, and another user needed it.",
       retry: "With fewer calls, or at another member.",
     },
     {

@@ -22,7 +22,7 @@ export const USER_REASONS: ReasonTexts<UserVerdict["reason"]> = {
     "A mirror has [closed](#closed) the cluster. The user is created, changed or deleted when it opens, but a standby already creates its Secret. This only happens with a mirror of a whole `RaftCluster`, which copies the users too, and not during a migration from etcd.",
   ],
   Suspended: [
-    "The cluster's owner has [suspended the tenant](../using/fair-sharing.md#suspend-a-tenant). Its keys and its Secret are kept.",
+    "The cluster's owner has [suspended the tenant](../using/tenants.md#suspend-a-tenant). Its keys and its Secret are kept.",
     "Ask the owner to remove `suspend` from its entry in `spec.auth.tenants`.",
   ],
   TenantClosed: [
@@ -39,7 +39,7 @@ export const USER_REASONS: ReasonTexts<UserVerdict["reason"]> = {
   ],
   TooManyRetained: [
     "The number of this namespace's deleted tenants whose data is still stored has reached `spec.auth.maxRetained` of the cluster.",
-    "[Take over or delete that data, or raise the limit](../operating/troubleshooting.md#a-new-tenant-is-not-created).",
+    "[Take over or delete that data, or raise the limit](../using/tenants.md#too-many-retained-tenants).",
   ],
   UsersNotRequired: [
     "The user is a tenant, but the cluster does not require authentication. A new tenant gets no credentials until it does. An existing tenant keeps its credentials, and the mode `Allow` still [protects its keys](../using/users.md#anonymous-clients-beside-tenants).",
