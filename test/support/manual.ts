@@ -158,7 +158,8 @@ export function runnerOf(block: Block): Runner {
   if (block.page === "docs/extending/tutorial.md") {
     return "package";
   }
-  return CLIENT_PAGES.includes(block.page) && !commands.includes("raftctl") ? "clients" : "local";
+  const isProgram = CLIENT_PAGES.includes(block.page) && !/\b(raftctl|curl)\b/.test(commands);
+  return isProgram ? "clients" : "local";
 }
 
 /** The commands of a page that this runner runs, in their order. */
