@@ -304,7 +304,7 @@ export const CLUSTER_CONDITIONS: {
       True: {
         AuthNotEnforced,
         MembersUnhealthy: [
-          "A voter is unreachable, is not ready or does not [keep up with the leader](../operating/scaling-and-drains.md#when-a-member-counts-as-healthy), and this is not an orderly restart. The message names the cause. The cluster is not `Stalled` while it has a quorum, because members usually come back.",
+          "A voter is unreachable, is not ready or does not [keep up with the leader](../operating/troubleshooting.md#when-a-member-counts-as-healthy), and this is not an orderly restart. The message names the cause. The cluster is not `Stalled` while it has a quorum, because members usually come back.",
           "[Look at the member](../operating/troubleshooting.md#a-member-is-down-or-behind) that the message names.",
         ],
         ...DEGRADED_AND_STALLED,

@@ -38,7 +38,7 @@ export const ERRORS: Readonly<Record<string, readonly ErrorText[]>> = {
       text: "there is no connection available",
       code: "UNAVAILABLE",
       meaning:
-        "This member knows a leader, but [cannot serve](../operating/gray-failures.md). Its log and `raftctl status` name the cause.",
+        "This member knows a leader, but [cannot serve](../operating/troubleshooting.md#a-member-cannot-serve). Its log and `raftctl status` name the cause.",
       retry: "Yes, at another member. etcd's Go client does that by itself after this text.",
     },
     {
