@@ -101,7 +101,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
     RaftClusterDegraded: {
       when: "the condition `Degraded` is True with an unchanged reason, and the cluster is not `Stalled`",
       meaning:
-        "A problem that usually ends by itself, such as an unreachable member, has not ended. With the reason `AuthNotEnforced`, the cluster [serves every client in spite of `Require`](../operating/security.md#a-cluster-that-was-open-in-spite-of-require). With `MembersTooOld`, the operator repairs nothing until you [upgrade the members](../operating/upgrading.md#clusters-older-than-070).",
+        "A problem that usually ends by itself, such as an unreachable member, has not ended. With the reason `AuthNotEnforced`, the cluster [serves every client in spite of `Require`](../operating/upgrading.md#a-cluster-that-was-open-in-spite-of-require). With `MembersTooOld`, the operator repairs nothing until you [upgrade the members](../operating/upgrading.md#clusters-older-than-070).",
       steps: [
         lookUp("Degraded"),
         "Delete no volume unless the other members are a healthy majority.",

@@ -142,7 +142,7 @@ const VolumesFull: ReasonText = [
 ];
 const AuthNotEnforced: ReasonText = [
   "A cluster with a custom state machine serves every client although `spec.auth.mode` is `Require`. It was open before an upgrade and waits for your confirmation. The message names the addresses of recent anonymous clients.",
-  "[Give the clients credentials, and confirm the switch](../operating/security.md#a-cluster-that-was-open-in-spite-of-require).",
+  "[Give the clients credentials, and confirm the switch](../operating/upgrading.md#a-cluster-that-was-open-in-spite-of-require).",
 ];
 const ClaimDeleted: ReasonText = [
   "A member's PersistentVolumeClaim is being deleted, and loses its data with its pod. Rolling updates, suspending and scaling in wait if no majority of the voters would keep its data.",
@@ -541,7 +541,7 @@ export const CLUSTER_CONDITIONS: {
       False: {
         UsersNotChecked: [
           "The authentication mode is `Off`, so every client may do everything.",
-          "[Turn authentication on](../operating/security.md#2-a-user-for-each-client) if you need it.",
+          "[Turn authentication on](../operating/security.md#secure-an-open-cluster) if you need it.",
         ],
         AnonymousAllowed: [
           "The mode is `Allow`, which admits clients without credentials. No such client has called yet.",

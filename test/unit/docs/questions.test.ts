@@ -18,7 +18,7 @@ const QUESTIONS = [
   ["a full volume", "docs/operating/full-volumes.md", "Free some space"],
   ["Go with TLS", "docs/using/clients.md", "Go"],
   ["upgrade and downgrade", "docs/operating/upgrading.md", "Downgrade"],
-  ["client certificates without an outage", SECURITY, "2. A user for each client"],
+  ["client certificates without an outage", SECURITY, "Secure an open cluster"],
   ["the leader in Grafana", "docs/operating/monitoring.md", "The leader in Grafana"],
   ["my own state machine from Python", "docs/extending/clients.md", "Python"],
   ["what kubectl delete does to my data", LOST, "Undo an accidental `kubectl delete`"],

@@ -1,10 +1,11 @@
 import { userSecretName } from "../../../../src/operator/crd/names.ts";
 import { freePort } from "../../../support/free-port.ts";
+import { readCommands } from "../../../support/manual.ts";
 import { runInPod, waitReady } from "../clients.ts";
 import { followLosses } from "../manual-losses.ts";
 import { PAGES } from "../manual-pages.ts";
 import { asReader, GREETING, type Reader } from "../manual-reader.ts";
-import { commandsOf, inManualFolder, unableToFollow } from "../manual-shell.ts";
+import { commandsOf, forThisCluster, inManualFolder, unableToFollow } from "../manual-shell.ts";
 import { check, type Scenario } from "../scenario.ts";
 
 /** Three readers at once, because they mostly wait. Each has a cluster `demo`. */
@@ -13,7 +14,7 @@ export const MANUAL: Scenario = {
   unable: unableToFollow,
   run: (context) =>
     inManualFolder(context, async (folder) => {
-      // The page on security begins with an open cluster.
+      // The reader of the page on security has an open cluster to secure.
       const open = { auth: { mode: "Off" } };
       const results = await Promise.allSettled([
         asReader(context, { folder, suffix: "manual" }, followRoutine),
@@ -51,10 +52,20 @@ async function connectFromOutside({ context, demo, run }: Reader): Promise<void>
   check(printed.endsWith(`${GREETING.value}\n`), `a client outside got ${printed}`);
 }
 
+/** The section for an open cluster comes first, and sends its reader to the users after one block. */
+function scriptForOpenCluster(page: string): string {
+  const blocks = readCommands(page, "kubernetes");
+  const [admit, ...enforce] = blocks.filter(({ heading }) => heading === "Secure an open cluster");
+  const user = blocks.find(({ heading }) => heading === "A user for each client");
+  check(admit !== undefined && user !== undefined, `${page} has other sections`);
+  const inOrder = new Set([admit, user, ...enforce, ...blocks]);
+  return [...inOrder].map(({ text }) => text).join("");
+}
+
 async function followSecurity({ context, demo, run }: Reader): Promise<void> {
   const [page] = PAGES.security;
   await context.step(page, async () => {
-    const commands = commandsOf(context, page, demo.namespace).join("");
+    const commands = forThisCluster(context, scriptForOpenCluster(page), demo.namespace);
     // A port-forward that outlives a failed command would keep the shell's output open.
     const endForward = "trap 'kill $(jobs -p) || true' EXIT\n";
     await run(endForward + commands.replaceAll("12379", String(await freePort())));
