@@ -1,8 +1,7 @@
 import type { FairBudget } from "../../fairness/fair-budget.ts";
-import type { Reservation } from "../../fairness/reservations.ts";
 import { isLimited } from "../../fairness/party.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
-import { disconnectIfUnread, evictIfUnread } from "../../grpc/unread-limit.ts";
+import { disconnectIfUnread } from "../../grpc/unread-limit.ts";
 import type { KvRange, KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
 import {
   isInKeyOrder,
@@ -16,7 +15,7 @@ import type { Clock } from "../../utils/clock.ts";
 import type { SentRange } from "./divided-range.ts";
 import { recordsBytes } from "./kv-responses.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
-import { limitPauses, reserveUntilRead, reserveResponse } from "../limits/response-memory.ts";
+import { ResponseRoom } from "../limits/response-room.ts";
 import { rejectionError } from "../status.ts";
 import { rowsReadBy, traceRows } from "./traced-keys.ts";
 
@@ -103,7 +102,7 @@ export class RangeReader {
     if (canDivide && machine.isLongRange(query, { bytesMax })) {
       return await this.#open(query, call);
     }
-    const reservation =
+    const room =
       this.#reserveForKey(query, call) ?? (await this.reserve([query], { ...call, bytesMax }));
     try {
       checkRead(query, call.context, machine);
@@ -117,10 +116,7 @@ export class RangeReader {
         : machine.get(query);
       if (result.kind === "range") {
         traceRows(context, rowsReadBy(query, result.count));
-        if (reservation !== null) {
-          const { clock } = this.#dependencies;
-          reserveUntilRead(reservation, recordsBytes(result.kvs), { context, clock });
-        }
+        room?.keep(recordsBytes(result.kvs));
         if (reading !== null) {
           await reading;
         }
@@ -133,10 +129,10 @@ export class RangeReader {
       // The read failed, so release the memory reserved for its response now instead of when the
       // call ends. The same call may retry the read after a corrupt stored value is repaired, and
       // the retry must not wait for the memory of this attempt.
-      reservation?.release();
+      room?.[Symbol.dispose]();
       throw error;
     }
-    reservation?.release();
+    room?.[Symbol.dispose]();
     return canDivide
       ? await this.#open(query, call)
       : await this.read(query, { ...call, isLarge: true });
@@ -149,7 +145,7 @@ export class RangeReader {
   async reserve(
     queries: readonly KvRangeRequest[],
     call: LimitedCall & { readonly bytesMax?: number },
-  ): Promise<Reservation | null> {
+  ): Promise<ResponseRoom | null> {
     const { bytesMax = this.#options.rangeReadBytesMax } = call;
     const answered = queries.filter(({ countOnly }) => !countOnly);
     if (answered.length === 0) {
@@ -157,8 +153,11 @@ export class RangeReader {
     }
     const { keyBudget, rangeBudget } = this.#dependencies;
     return answered.length === 1 && !answered.some(isList)
-      ? await reserveResponse(keyBudget, this.#options.keyAnswerBytesMax, call)
-      : await reserveResponse(rangeBudget, bytesMax, call);
+      ? await this.#roomIn(keyBudget, call.context).reserve(
+          this.#options.keyAnswerBytesMax,
+          call.limit,
+        )
+      : await this.#roomIn(rangeBudget, call.context).reserve(bytesMax, call.limit);
   }
 
   /**
@@ -166,26 +165,21 @@ export class RangeReader {
    * reservation before anything else runs, so concurrent reads do not each hold the maximum.
    * Returns null if the query is not such a read, needs no memory, or would have to wait.
    */
-  #reserveForKey(query: KvRangeRequest, { context }: LimitedCall): Reservation | null {
+  #reserveForKey(query: KvRangeRequest, { context }: LimitedCall): ResponseRoom | null {
     if (isList(query) || query.countOnly) {
       return null;
     }
-    const reservation = this.#dependencies.keyBudget.takeNow(
-      context.party,
-      this.#options.keyAnswerBytesMax,
-    );
-    if (reservation !== null) {
-      context.onEnd(() => reservation.release());
-    }
-    return reservation;
+    const room = this.#roomIn(this.#dependencies.keyBudget, context);
+    return room.reserveNow(this.#options.keyAnswerBytesMax) ? room : null;
+  }
+
+  #roomIn(budget: FairBudget, context: RpcContext): ResponseRoom {
+    return ResponseRoom.ofCall(context, { budget, clock: this.#dependencies.clock });
   }
 
   async #open(query: KvRangeRequest, { context, limit }: LimitedCall): Promise<LongRange> {
-    const { access, clock, longRangeBudget, rangeBudget } = this.#dependencies;
-    const reservation = await reserveResponse(longRangeBudget, LONG_RANGE_BYTES, {
-      context,
-      limit,
-    });
+    const { access, longRangeBudget, rangeBudget } = this.#dependencies;
+    const room = await this.#roomIn(longRangeBudget, context).reserve(LONG_RANGE_BYTES, limit);
     const { machine } = runningKv(access);
     checkRead(query, context, machine);
     const range = await machine.openRange(query, {
@@ -194,12 +188,12 @@ export class RangeReader {
     });
     const close = (): void => {
       range.close();
-      reservation.release();
+      room[Symbol.dispose]();
     };
     context.onEnd(close);
-    limitPauses(reservation, { context, clock });
+    room.limitUnread();
     const laidOut = (pageLimit: number, layOut: LayOut): AsyncIterable<PageLayout> =>
-      this.#limited(range.laidOut(pageLimit, layOut), { reservation, context });
+      this.#limited(range.laidOut(pageLimit, layOut), { room, context });
     return { ...range, kind: "long", laidOut, close };
   }
 
@@ -210,15 +204,14 @@ export class RangeReader {
    */
   async *#limited(
     pages: AsyncIterable<PageLayout>,
-    { reservation, context }: { reservation: Reservation; context: RpcContext },
+    { room, context }: { room: ResponseRoom; context: RpcContext },
   ): AsyncGenerator<PageLayout, void, void> {
     for await (const page of pages) {
       const records = page.valueOffsets.length;
       traceRows(context, records);
       const bytes = page.bytes.buffer.byteLength + records * RECORD_OVERHEAD_BYTES;
-      reservation.resize(Math.max(LONG_RANGE_BYTES, 2 * bytes));
+      using _unread = room.keep(Math.max(LONG_RANGE_BYTES, 2 * bytes));
       using _timer = disconnectIfUnread(context, "rangePage", this.#dependencies.clock);
-      using _unread = evictIfUnread(context, reservation, this.#dependencies.clock);
       yield page;
     }
   }

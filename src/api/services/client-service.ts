@@ -26,7 +26,7 @@ import { type Clock, yieldToIo } from "../../utils/clock.ts";
 import { openLater } from "../../utils/relay.ts";
 import { checkTenantShield, checkCaller } from "../auth/key-rights.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
-import { reserveUntilRead, reserveResponse } from "../limits/response-memory.ts";
+import { ResponseRoom, SMALL_RESPONSE_BYTES } from "../limits/response-room.ts";
 import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { auditFailure, type ProposalCall, stepOf } from "../propose-command.ts";
@@ -36,7 +36,7 @@ import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus, trialError } from "
 import { LiveQueryStreams } from "./live-query-streams.ts";
 import { locateMembers } from "./member-list.ts";
 import { ProposalStream } from "./proposal-stream.ts";
-import { COUNTED_BYTES_MIN, RowQueries } from "./row-queries.ts";
+import { RowQueries } from "./row-queries.ts";
 import { checkRawCommand } from "./raw-command.ts";
 import { checkOpen } from "../keyspaces/closed-calls.ts";
 
@@ -195,7 +195,7 @@ async function proposeOne(
   const rows = access.running().application?.rows;
   const response = await propose(request, context, dependencies);
   const bytes = response.result?.length ?? 0;
-  if (liveBudget === undefined || bytes < COUNTED_BYTES_MIN || rows?.hasLimits?.() !== true) {
+  if (liveBudget === undefined || bytes < SMALL_RESPONSE_BYTES || rows?.hasLimits?.() !== true) {
     return response;
   }
   if (liveBudget.used > RESULTS_OVERDRAFT * liveBudget.options.capacity) {
@@ -203,9 +203,7 @@ async function proposeOne(
     // No client of any release takes this code for a refusal. A retry in a session learns more.
     throw new RpcError(RPC_CODE.UNKNOWN, message);
   }
-  const reservation = liveBudget.reserve(context.party, bytes);
-  context.onEnd(() => reservation.release());
-  reserveUntilRead(reservation, bytes, { context, clock });
+  ResponseRoom.ofCall(context, { budget: liveBudget, clock }).keep(bytes);
   return response;
 }
 
@@ -343,10 +341,12 @@ async function query(
     const index = request.serializable
       ? stateMachine.appliedIndex()
       : await node.read({ deadlineMs: context.deadlineMs });
-    const reservation =
-      queryBudget === null
-        ? null
-        : await reserveResponse(queryBudget.budget, queryBudget.readBytesMax, { context, limit });
+    const room =
+      queryBudget &&
+      (await ResponseRoom.ofCall(context, { budget: queryBudget.budget, clock }).reserve(
+        queryBudget.readBytesMax,
+        limit,
+      ));
     if (kv !== null) {
       checkOpen(context, kv.auth.state, "unary");
       checkCaller("unconfined", context, kv);
@@ -360,9 +360,7 @@ async function query(
       request.data,
       kv === null ? { signal: limit.signal, caller: nameOfCaller(context.caller) } : limit,
     );
-    if (reservation !== null) {
-      reserveUntilRead(reservation, result.byteLength, { context, clock });
-    }
+    room?.keep(result.byteLength);
     return { index, result };
   } catch (error) {
     // If the query was aborted, report the reason for the abort, because a state machine may throw

@@ -13,7 +13,7 @@ import {
 } from "../../grpc/rpc.ts";
 import { UntilStopped } from "../../grpc/until-stopped.ts";
 import { handOver } from "../../utils/relay.ts";
-import { type ResponseMemory, ResponseRoom, SmallResponses } from "../limits/response-room.ts";
+import { ResponseRoom, SmallResponses, type StreamMemory } from "../limits/response-room.ts";
 import { toClientStatus } from "../lock/client-status.ts";
 import {
   LeaseQueue,
@@ -78,7 +78,7 @@ export function createElectionService(
 
 class ElectionService {
   readonly #queue: LeaseQueue;
-  readonly #memory: ResponseMemory;
+  readonly #memory: StreamMemory;
 
   constructor(queue: LeaseQueue, { rangeBudget: budget, clock }: ElectionDependencies) {
     this.#memory = { budget, small: new SmallResponses(budget), clock };

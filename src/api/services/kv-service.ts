@@ -62,7 +62,7 @@ import { RepairWait } from "../kv/repair-wait.ts";
 import { mainKeysOf, rowsReadByTxn, traceKeys, traceRows } from "../kv/traced-keys.ts";
 import { isLeaseKnown } from "../lease/known-lease.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
-import { reserveUntilRead } from "../limits/response-memory.ts";
+import { ResponseRoom } from "../limits/response-room.ts";
 import { runningKv } from "../node-access.ts";
 import {
   checkProposable,
@@ -421,7 +421,7 @@ class KvService {
     await this.#catchUp(rangesOf(command), call);
     const limit = new ClientLimit(context, this.#dependencies);
     using _permit = await this.#afford(command, context, limit);
-    const reservation = await this.#ranges.reserve(rangesOf(command), { context, limit });
+    const room = await this.#ranges.reserve(rangesOf(command), { context, limit });
     const repairs = new RepairWait(context, this.#dependencies);
     const read = (): ReturnType<typeof machine.readTxnInTurns> => {
       checkReadCommand(command, context, machine);
@@ -436,12 +436,7 @@ class KvService {
       throw rejectionError(result.code, result.message);
     }
     traceRows(context, rowsReadByTxn(command, result, machine));
-    if (reservation !== null) {
-      reserveUntilRead(reservation, txnAnswerBytes(result), {
-        context,
-        clock: this.#dependencies.clock,
-      });
-    }
+    room?.keep(txnAnswerBytes(result));
     return toTxnResponse(
       this.#headers.create(node, { revision: result.revision, term: null }),
       translationOf(context).shownTxn(result),
@@ -459,7 +454,7 @@ class KvService {
     const permit = this.#afford(command, context, context);
     using _permit = permit === null ? null : await permit;
     const lists = rangesOf(command).filter(isList);
-    const reservation =
+    const room =
       lists.length === 0 ? null : await this.#ranges.reserve(lists, { context, limit: context });
     const steps = this.#stepsOf(command, context);
     context.trace?.enter("reading");
@@ -468,12 +463,8 @@ class KvService {
     traceRows(context, rowsReadByTxn(command, result, steps.machine));
     const bytes = txnAnswerBytes(result);
     const { clock, keyBudget } = this.#dependencies;
-    if (reservation !== null) {
-      reserveUntilRead(reservation, bytes, { context, clock });
-    } else if (bytes > 0) {
-      const held = keyBudget.reserve(context.party, 0);
-      reserveUntilRead(held, bytes, { context, clock });
-      context.onEnd(() => held.release());
+    if (room !== null || bytes > 0) {
+      (room ?? ResponseRoom.ofCall(context, { budget: keyBudget, clock })).keep(bytes);
     }
     return toTxnResponse(header, translationOf(context).shownTxn(result));
   }

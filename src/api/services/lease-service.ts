@@ -12,8 +12,7 @@ import { checkNotLossMark, grantLease } from "../lease/grant-lease.ts";
 import { isLeaseKnown } from "../lease/known-lease.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
 import type { FairBudget } from "../../fairness/fair-budget.ts";
-import type { Reservation } from "../../fairness/reservations.ts";
-import { reserveUntilRead, reserveResponse } from "../limits/response-memory.ts";
+import { ResponseRoom } from "../limits/response-room.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { proposeCommand } from "../propose-command.ts";
@@ -263,7 +262,7 @@ class LeaseService {
     const { rangeReadBytesMax } = this.#options;
     const work = this.#dependencies.meters.of(context.caller)?.work;
     using _permit = await work?.affordList(0, context);
-    const reservation = await this.#reserve(rangeReadBytesMax, context);
+    const room = await this.#reserve(rangeReadBytesMax, context);
     checkLeases([id], { caller: context.caller, use: "read" }, machine);
     const translation = translationOf(context);
     const chunks: Uint8Array[] = [];
@@ -286,26 +285,21 @@ class LeaseService {
         chunks.push(chunk);
       },
     });
-    reserveUntilRead(reservation, 2 * bytes, { context, clock: this.#dependencies.clock });
+    room.keep(2 * bytes);
     return chunks;
   }
 
   /** Waits for the memory of a response, and checks that the caller may still get one. */
-  async #reserve(bytes: number, context: RpcContext): Promise<Reservation> {
+  async #reserve(bytes: number, context: RpcContext): Promise<ResponseRoom> {
     const { rangeReadBytesMax } = this.#options;
     const limit = new ClientLimit(context, this.#dependencies);
-    const reservation = await reserveResponse(
-      this.#dependencies.rangeBudget,
-      Math.min(bytes, rangeReadBytesMax),
-      {
-        context,
-        limit,
-      },
-    );
+    const { rangeBudget: budget, clock } = this.#dependencies;
+    const room = ResponseRoom.ofCall(context, { budget, clock });
+    await room.reserve(Math.min(bytes, rangeReadBytesMax), limit);
     const { machine } = runningKv(this.#dependencies.access);
     checkOpen(context, machine.auth.state, "unary");
     checkCaller("user", context, machine);
-    return reservation;
+    return room;
   }
 
   async #propose(command: KvCommand, context: RpcContext): Promise<Header> {

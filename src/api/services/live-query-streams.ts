@@ -10,7 +10,7 @@ import type { Clock } from "../../utils/clock.ts";
 import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
 import { handOver } from "../../utils/relay.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
-import { type ResponseMemory, ResponseRoom, SmallResponses } from "../limits/response-room.ts";
+import { ResponseRoom, SmallResponses, type StreamMemory } from "../limits/response-room.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { PolledStreams } from "../polled-streams.ts";
@@ -40,7 +40,7 @@ export class LiveQueryStreams {
   readonly #dependencies: LiveQueryDependencies;
   readonly #open: PolledStreams<Stream>;
   readonly #rounds: QueryRounds;
-  readonly #memory: ResponseMemory | null;
+  readonly #memory: StreamMemory | null;
   #leaderSeenMs = 0;
 
   constructor(options: { readonly requestTimeoutMs: number }, dependencies: LiveQueryDependencies) {

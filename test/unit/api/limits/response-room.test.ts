@@ -2,6 +2,7 @@ import { expect, it, vi } from "vitest";
 import { ResponseRoom, SmallResponses } from "../../../../src/api/limits/response-room.ts";
 import { FairBudget, PATIENCE_MS } from "../../../../src/fairness/fair-budget.ts";
 import { createParty, type PartyKind } from "../../../../src/fairness/party.ts";
+import { onAbort } from "../../../../src/utils/on-abort.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { fakeFairness } from "../../../support/service-fakes.ts";
 
@@ -65,4 +66,26 @@ it("lets small and medium responses pass large ones, within their own memory", (
   expect([medium.length, small.length]).toEqual([10, 150]);
   small[0]?.[Symbol.dispose]();
   expect(heldOf(10_000)).toHaveLength(1);
+});
+
+it("frees the memory of a call when it ends, even if it gets that memory afterwards", async () => {
+  const { clock, budget } = createBudget();
+  const begin = () => {
+    const ended = new AbortController();
+    const onEnd = (callback: () => void) =>
+      ended.signal.aborted ? callback() : void onAbort(ended.signal, callback);
+    const call = { party: createParty("user", "user"), endUnread: vi.fn(), onEnd };
+    return { room: ResponseRoom.ofCall(call, { budget, clock }), end: () => ended.abort() };
+  };
+  const [first, second] = [begin(), begin()];
+  await first.room.reserve(CAPACITY, NO_LIMIT);
+  const waiting = second.room.reserve(CAPACITY, NO_LIMIT);
+  second.end();
+
+  first.room.keep(LARGE);
+  expect(budget.used).toBe(LARGE);
+  first.end();
+  (await waiting).keep(LARGE);
+
+  expect(budget.used).toBe(0);
 });
