@@ -1,5 +1,5 @@
-import { createDeferred } from "../utils/deferred.ts";
-import { onAbort, onSharedAbort } from "../utils/on-abort.ts";
+import { orAborted, onSharedAbort } from "../utils/on-abort.ts";
+import { pause } from "../utils/pause.ts";
 import { RaftClientError } from "./client-error.ts";
 import type { ClientEnvironment } from "./environment.ts";
 
@@ -50,12 +50,7 @@ export class CallLimits implements Disposable {
 
   /** Resolves or rejects like `work`, but rejects with the signal's reason as soon as it aborts. */
   async within<T>(work: Promise<T>): Promise<T> {
-    const ended = createDeferred<never>();
-    using _listening = onAbort(this.signal, () => ended.reject(this.signal.reason));
-    if (this.signal.aborted) {
-      ended.reject(this.signal.reason);
-    }
-    return await Promise.race([ended.promise, work]);
+    return await orAborted(work, this.signal);
   }
 
   /**
@@ -63,12 +58,7 @@ export class CallLimits implements Disposable {
    * cancelled.
    */
   async pause(durationMs: number): Promise<void> {
-    const over = createDeferred<void>();
-    using _timer = this.#clock.after(durationMs, over.resolve);
-    using _listening = onAbort(this.signal, over.resolve);
-    if (!this.signal.aborted) {
-      await over.promise;
-    }
+    await pause(durationMs, this.signal, this.#clock);
   }
 
   /** Ends a request whose result nobody waits for any more. */

@@ -2,6 +2,7 @@ import type { MessageOf, NodeId } from "../raft/index.ts";
 import type { Clock } from "../utils/clock.ts";
 import { onAbort } from "../utils/on-abort.ts";
 import { toError } from "../utils/thrown.ts";
+import { waitAtMost } from "../utils/pause.ts";
 import type { Hello } from "./hello.ts";
 import type { PeerRequests } from "./peer-requests.ts";
 import { ChunkReader } from "./snapshot-chunks.ts";
@@ -75,7 +76,7 @@ export class SnapshotReceiver {
     this.#current = arrival;
     try {
       while (!outcome.isSettled) {
-        await this.#interval(settled);
+        await waitAtMost(this.#options.answerIntervalMs, settled, this.#clock);
         yield encodeReceived(chunks.chunksReceived);
       }
       checkOutcome(message, outcome.error, chunks);
@@ -140,18 +141,6 @@ export class SnapshotReceiver {
         ),
       );
     }
-  }
-
-  async #interval(settled: Promise<void>): Promise<void> {
-    await new Promise<void>((resolve) => {
-      const timer = this.#clock.after(this.#options.answerIntervalMs, resolve);
-      settled
-        .finally(() => {
-          timer[Symbol.dispose]();
-          resolve();
-        })
-        .catch(() => undefined);
-    });
   }
 }
 

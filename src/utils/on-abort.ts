@@ -1,4 +1,5 @@
 import { NumberMap } from "./number-map.ts";
+import { createDeferred } from "./deferred.ts";
 
 /**
  * Calls `callback` when the signal aborts, unless the result has been disposed. If the signal is
@@ -7,6 +8,28 @@ import { NumberMap } from "./number-map.ts";
 export function onAbort(signal: AbortSignal, callback: () => void): Disposable {
   signal.addEventListener("abort", callback, { once: true });
   return { [Symbol.dispose]: () => signal.removeEventListener("abort", callback) };
+}
+
+/** Resolves once one of the signals has aborted. */
+export async function whenAborted(...signals: readonly AbortSignal[]): Promise<void> {
+  const aborted = createDeferred<void>();
+  const listeners = signals.map((signal) => onAbort(signal, () => aborted.resolve()));
+  if (!signals.some((signal) => signal.aborted)) {
+    await aborted.promise;
+  }
+  for (const listener of listeners) {
+    listener[Symbol.dispose]();
+  }
+}
+
+/** Resolves or rejects like `work`, but rejects with the signal's reason as soon as it aborts. */
+export async function orAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  const aborted = createDeferred<never>();
+  using _listening = onAbort(signal, () => aborted.reject(signal.reason));
+  if (signal.aborted) {
+    aborted.reject(signal.reason);
+  }
+  return await Promise.race([aborted.promise, work]);
 }
 
 interface Listener {

@@ -3,6 +3,7 @@ import { FairBudget, type FairBudgetDependencies } from "../../fairness/fair-bud
 import { createParty, type Party } from "../../fairness/party.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { pause } from "../../utils/pause.ts";
 
 /** The bcrypt cost factor, the same as in etcd. Each increment doubles the work. */
 const COST = 10;
@@ -104,7 +105,7 @@ export class Passwords {
     } else if (this.#right.has(proof)) {
       return true;
     }
-    await new Promise<void>((resolve) => void this.#clock.after(REFUSAL_MS, resolve));
+    await pause(REFUSAL_MS, null, this.#clock);
     return false;
   }
 

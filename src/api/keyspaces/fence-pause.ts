@@ -2,6 +2,7 @@ import type { RpcError } from "../../grpc/rpc-error.ts";
 import { CLOSED_KEYSPACE_HEADER } from "../../model/keyspaces.ts";
 import type { ClosedKeyspaces } from "../../state-machine/kv/auth/closed-keyspaces.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { pause } from "../../utils/pause.ts";
 
 const PAUSE_MS = 100;
 /** A promotion opens its target or lifts its fence within this time. */
@@ -25,6 +26,6 @@ export async function pauseAtFreshFence(
   const firstMs = FIRST_REFUSAL_MS.get(closed) ?? clock.now();
   FIRST_REFUSAL_MS.set(closed, firstMs);
   if (clock.now() - firstMs < FRESH_MS) {
-    await new Promise<void>((resolve) => void clock.after(PAUSE_MS, resolve));
+    await pause(PAUSE_MS, null, clock);
   }
 }

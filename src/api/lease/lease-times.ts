@@ -5,6 +5,7 @@ import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { createDeferred } from "../../utils/deferred.ts";
 import { toError } from "../../utils/thrown.ts";
+import { pause } from "../../utils/pause.ts";
 import type { LeaseQuestion, LeaseTime } from "./lessor.ts";
 
 /**
@@ -158,7 +159,7 @@ export class LeaseTimes implements Disposable {
         fail(left, stopped());
       } else if (left.length > 0) {
         this.#waiting.push(...left);
-        await this.#pause();
+        await pause(RETRY_MS, null, this.#dependencies.clock);
       } else {
         // A batch of lease renewals has just been answered, and its clients will renew again soon.
         // Before sending the next batch to the leader, wait for only half as many requests, so that
@@ -263,12 +264,6 @@ export class LeaseTimes implements Disposable {
       await promise;
       this.#gathering = null;
     }
-  }
-
-  async #pause(): Promise<void> {
-    await new Promise<void>((resolve) => {
-      this.#dependencies.clock.after(RETRY_MS, resolve);
-    });
   }
 }
 

@@ -5,8 +5,8 @@ import type { RaftNode } from "../../node.ts";
 import { encodeKvCommand } from "../../state-machine/kv/commands/command.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { Clock } from "../../utils/clock.ts";
-import { createDeferred } from "../../utils/deferred.ts";
 import type { Logger } from "../../utils/logger.ts";
+import { waitAtMost } from "../../utils/pause.ts";
 import { LeaseClock } from "./lease-clock.ts";
 import { type LeaseQuestion, type LeaseTime, Reign } from "./reign.ts";
 import { RunningTime } from "./running-time.ts";
@@ -161,9 +161,11 @@ export class Lessor implements Disposable {
     if (timers.length === 0) {
       return times;
     }
-    const { promise: waited, resolve } = createDeferred<void>();
-    using _limit = this.#dependencies.clock.after(CHECKPOINT_WAIT_MS, resolve);
-    await Promise.race([reign.checkpointer.extend(timers), waited]);
+    await waitAtMost(
+      CHECKPOINT_WAIT_MS,
+      reign.checkpointer.extend(timers),
+      this.#dependencies.clock,
+    );
     if (this.#currentReign() !== reign) {
       return times;
     }

@@ -2,6 +2,7 @@ import type { RpcContext } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { CLUSTER, NEEDS_PASSWORD, REVOKED, tenantOfCaller } from "../../model/caller.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { pause } from "../../utils/pause.ts";
 import type { AdminToken } from "../admin-token.ts";
 import { type TokenHolder, whyNotAnonymousCall, whyNotCall } from "../auth/callers.ts";
 import { type MethodRule, ruleOf } from "../auth/method-rules.ts";
@@ -105,9 +106,9 @@ export async function catchUp(
  * against the share of clients without a login.
  */
 function delayRequests(clock: AuthDependencies["clock"]): Visit {
-  const pause = new Promise<void>((resolve) => void clock.after(REFUSED_WATCH_MS, resolve));
+  const delay = pause(REFUSED_WATCH_MS, null, clock);
   async function* delayed(requests: Messages): Messages {
-    await pause;
+    await delay;
     yield* requests;
   }
   return { around: (requests, next) => next(delayed(requests)) };

@@ -2,7 +2,7 @@ import { CHECKS } from "../../gen/methods.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcMethod, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import type { Clock } from "../../utils/clock.ts";
-import { pause } from "../../utils/pause.ts";
+import { waitAtMost } from "../../utils/pause.ts";
 import type { IntegrityPort } from "../integrity/integrity-port.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { toRaftStatus } from "../status.ts";
@@ -30,9 +30,7 @@ export function createChecksService(dependencies: {
   const { integrity, clock } = dependencies;
   const startScrub = async (id: string): Promise<void> => {
     integrity.startScrub(id);
-    const ended = new AbortController();
-    await Promise.race([integrity.whenScrubEnds(), pause(SCRUB_WAIT_MS, ended.signal, clock)]);
-    ended.abort();
+    await waitAtMost(SCRUB_WAIT_MS, integrity.whenScrubEnds(), clock);
   };
   return {
     name: CHECKS.name,

@@ -1,5 +1,5 @@
 import { exponentialMs } from "../../utils/backoff.ts";
-import { onAbort } from "../../utils/on-abort.ts";
+import { whenAborted } from "../../utils/on-abort.ts";
 import { BackupError, hasCode } from "../backup-error.ts";
 import { claimFolder } from "../cluster-claims.ts";
 import type { ArchiveFolder, ChangeFileEntry } from "./archive-index.ts";
@@ -193,7 +193,7 @@ export class Archiver {
     const recording = this.#record({ stop: stop.signal, signal: reading.signal });
     const loops = [recording, this.#upload(uploading.signal), this.#keepUp(stop.signal)];
     try {
-      await Promise.race([...loops, aborted(signal)]);
+      await Promise.race([...loops, whenAborted(signal)]);
     } finally {
       const read = async (): Promise<void> => {
         await this.#waitWhile(() => signal.aborted && this.#awaitsSnapshot(), STOP.snapshotMaxMs);
@@ -667,13 +667,4 @@ const RECOVERIES: Readonly<Record<Task, string>> = {
 
 function lastTimelineOf(files: readonly ChangeFileEntry[]): number {
   return files.reduce((last, { place }) => Math.max(last, place.timeline), 0);
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) {
-      resolve();
-    }
-    onAbort(signal, resolve);
-  });
 }

@@ -1,5 +1,4 @@
-import { createDeferred } from "../../utils/deferred.ts";
-import { onAbort } from "../../utils/on-abort.ts";
+import { orAborted } from "../../utils/on-abort.ts";
 
 /**
  * Passes chunks on until the signal aborts. Then the current or next read rejects at once with the
@@ -13,7 +12,8 @@ export async function* untilAborted(
   let isEnded = false;
   try {
     for (;;) {
-      const step = await orAborted(() => iterator.next(), signal);
+      signal.throwIfAborted();
+      const step = await orAborted(iterator.next(), signal);
       if (step.done === true) {
         isEnded = true;
         return;
@@ -25,11 +25,4 @@ export async function* untilAborted(
       await iterator.return?.();
     }
   }
-}
-
-async function orAborted<T>(begin: () => Promise<T>, signal: AbortSignal): Promise<T> {
-  signal.throwIfAborted();
-  const aborted = createDeferred<never>();
-  using _listening = onAbort(signal, () => aborted.reject(signal.reason));
-  return await Promise.race([begin(), aborted.promise]);
 }

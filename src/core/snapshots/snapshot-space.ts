@@ -5,6 +5,7 @@ import type { Storage } from "../../storage/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { CrashPointHook } from "../../utils/crash-point.ts";
 import type { Logger } from "../../utils/logger.ts";
+import { pause } from "../../utils/pause.ts";
 import type { NodeCrashPoint } from "../crash-points.ts";
 import { RaftError } from "../errors.ts";
 
@@ -130,9 +131,7 @@ export class SnapshotSpace {
       if (this.#isKept || waits === WAITS_MAX) {
         throw new NoSpaceError(noSpaceForSnapshot(space, this.#advice()), { code: "STORAGE" });
       }
-      await new Promise<void>((resolve) => {
-        clock.after(WAIT_MS, resolve);
-      });
+      await pause(WAIT_MS, null, clock);
     }
   }
 

@@ -1,5 +1,6 @@
 import type { StateMachine } from "../../state-machine/types.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { pause } from "../../utils/pause.ts";
 import type { ClusterSpace, SpaceRefusal } from "./cluster-space.ts";
 import { RaftError } from "../errors.ts";
 import type { RequestOptions } from "../requests/node-requests.ts";
@@ -82,9 +83,7 @@ export class SpaceGate {
         ) {
           throw toError(refusal ?? this.#whyNotPass(data, "grow"));
         }
-        await new Promise<void>((resolve) => {
-          clock.after(CHECK_MS, resolve);
-        });
+        await pause(CHECK_MS, null, clock);
         options.checkRunning();
       }
     } finally {

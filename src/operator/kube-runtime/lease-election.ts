@@ -1,7 +1,7 @@
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { errorText } from "../../utils/thrown.ts";
-import { onAbort } from "../../utils/on-abort.ts";
+import { whenAborted } from "../../utils/on-abort.ts";
 import { HostError } from "../crd/host-error.ts";
 import { CallDeadline } from "../../utils/call-deadline.ts";
 import { pause } from "../../utils/pause.ts";
@@ -170,7 +170,7 @@ export class LeaseElection {
    * running (`ended` has not aborted) by the time another process may take over.
    */
   async #overdue(fence: AbortSignal, ended: AbortSignal): Promise<void> {
-    await untilAborted(fence, ended);
+    await whenAborted(fence, ended);
     if (ended.aborted) {
       return;
     }
@@ -406,19 +406,4 @@ interface LeaseManifest {
   readonly kind: "Lease";
   readonly metadata: { readonly name: string; readonly namespace: string };
   readonly spec: LeaseSpec;
-}
-
-function untilAborted(...signals: readonly AbortSignal[]): Promise<void> {
-  return new Promise((resolve) => {
-    const finish = (): void => {
-      for (const listener of listening) {
-        listener[Symbol.dispose]();
-      }
-      resolve();
-    };
-    const listening = signals.map((signal) => onAbort(signal, finish));
-    if (signals.some((signal) => signal.aborted)) {
-      finish();
-    }
-  });
 }

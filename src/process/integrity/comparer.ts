@@ -9,9 +9,8 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { NodeStatus } from "../../node.ts";
 import type { LogIndex, NodeId } from "../../raft/types.ts";
 import type { Clock } from "../../utils/clock.ts";
-import { createDeferred } from "../../utils/deferred.ts";
 import type { Logger } from "../../utils/logger.ts";
-import { onAbort } from "../../utils/on-abort.ts";
+import { onAbort, orAborted } from "../../utils/on-abort.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { pause } from "../../utils/pause.ts";
 import { RequestedRuns } from "./requested-runs.ts";
@@ -102,7 +101,7 @@ export class Comparer {
   async #compare(ids: readonly string[], signal: AbortSignal): Promise<void> {
     const { peers, report, unixSeconds } = this.#dependencies;
     this.#progress = { round: 1, bytesHashed: 0 };
-    await this.#waitForScrub(signal);
+    await orAborted(this.#dependencies.whenScrubEnds(), signal);
     const first = await this.#round(signal);
     let last = first;
     let outvotedNodeIds: readonly NodeId[] = [];
@@ -122,13 +121,6 @@ export class Comparer {
     await Promise.all([...peers().keys()].map((nodeId) => this.#tell(nodeId, result, signal)));
     signal.throwIfAborted();
     await report(result);
-  }
-
-  async #waitForScrub(signal: AbortSignal): Promise<void> {
-    const aborted = createDeferred<void>();
-    using _listening = onAbort(signal, () => aborted.resolve());
-    await Promise.race([this.#dependencies.whenScrubEnds(), aborted.promise]);
-    signal.throwIfAborted();
   }
 
   async #round(signal: AbortSignal): Promise<Round> {

@@ -2,6 +2,7 @@ import type { GrpcFront } from "../../grpc/grpc-front.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { HostPort } from "../../utils/host-port.ts";
 import type { Logger } from "../../utils/logger.ts";
+import { waitAtMost } from "../../utils/pause.ts";
 import { claimPort, probePort } from "./occupied-port.ts";
 
 export interface ClientPortOptions {
@@ -86,13 +87,7 @@ export class ClientPort {
     this.#closing.add(front);
     const drained = drain(open);
     this.#hold();
-    await new Promise<void>((resolve) => {
-      const timer = this.#dependencies.clock.after(this.#options.drainMaxMs, resolve);
-      void drained.finally(() => {
-        timer[Symbol.dispose]();
-        resolve();
-      });
-    });
+    await waitAtMost(this.#options.drainMaxMs, drained, this.#dependencies.clock);
     front.close();
     this.#closing.delete(front);
   }

@@ -26,7 +26,10 @@ export async function trialRestore(context: CommandContext): Promise<ExitCode> {
   }
   const id = randomUUID();
   await cluster.request(TRIAL_REQUEST, id);
-  const result = await follow(context, { cluster, sinceMs, judge: (now) => judge(now, id) });
+  const result = await follow(context, {
+    sinceMs,
+    look: async () => judge(await cluster.read(), id),
+  });
   const text = `the trial restore has ${result.succeeded ? "passed" : "failed"}: ${result.message}`;
   terminal.out(command.flags.has("json") ? JSON.stringify(result) : text);
   return result.succeeded ? EXIT_CODE.ok : EXIT_CODE.failure;

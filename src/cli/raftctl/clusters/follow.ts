@@ -1,9 +1,7 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import type { RaftCluster } from "../../../operator/crd/api-types.ts";
+import { pause } from "../../../utils/pause.ts";
 import type { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
-import type { ClusterHandle } from "./cluster-handle.ts";
 
 const LOOK_EVERY_MS = 500;
 
@@ -18,23 +16,29 @@ export type Verdict<Result> =
     };
 
 export interface FollowOptions<Result> {
-  readonly cluster: Pick<ClusterHandle, "read">;
   /** Says how far the operation is, or throws if it has failed. */
-  readonly judge: (resource: RaftCluster) => Verdict<Result> | Promise<Verdict<Result>>;
+  readonly look: () => Promise<Verdict<Result>>;
+  /** Waits between two looks, and must end when the command's signal aborts. */
+  readonly wait?: () => Promise<void>;
   /** When the time of `--timeout` has begun. The default is now. */
   readonly sinceMs?: number;
   /** Progress that the user has seen already. */
   readonly shown?: string;
 }
 
-/** Prints the progress of the operator's work until it is done, and returns its result. */
+/** Prints the progress of another process's work until it is done, and returns its result. */
 export async function follow<Result>(
   { command, terminal, clock, signal }: CommandContext,
-  { cluster, judge, sinceMs = clock.now(), shown: before = "" }: FollowOptions<Result>,
+  {
+    look,
+    wait = () => pause(LOOK_EVERY_MS, signal),
+    sinceMs = clock.now(),
+    shown: before = "",
+  }: FollowOptions<Result>,
 ): Promise<Result> {
   const untilMs = sinceMs + timeoutSeconds(command) * 1000;
-  for (let shown = before; ; await sleep(LOOK_EVERY_MS, undefined, { signal })) {
-    const verdict = await judge(await cluster.read());
+  for (let shown = before; ;) {
+    const verdict = await look();
     if (verdict.kind === "done") {
       return verdict.result;
     }
@@ -45,5 +49,7 @@ export async function follow<Result>(
     if (clock.now() >= untilMs) {
       throw await verdict.late();
     }
+    await wait();
+    signal.throwIfAborted();
   }
 }

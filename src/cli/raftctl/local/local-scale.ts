@@ -6,6 +6,7 @@ import { CliError } from "../shell/cli-error.ts";
 import { timeoutSeconds, usage } from "../shell/command-line.ts";
 import { hintLine } from "../shell/context.ts";
 import type { CommandContext } from "../shell/context.ts";
+import { follow, type Verdict } from "../clusters/follow.ts";
 import { findCluster, readCluster, rootFolder } from "../clusters/local-clusters.ts";
 import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { conditionStatus } from "./local-get.ts";
@@ -56,12 +57,10 @@ export async function localScale(context: CommandContext): Promise<ExitCode> {
 async function untilScaled(context: CommandContext, { key, folder }: LocalCluster): Promise<void> {
   const root = rootFolder(context.command, context.environment);
   const seconds = timeoutSeconds(context.command);
-  const endMs = context.clock.now() + seconds * 1000;
   const pause = new WakeableSleep();
   const wake = (): void => pause.wake();
   using _watch = watchState(folder, { changed: wake, failed: wake });
-  for (;;) {
-    context.signal.throwIfAborted();
+  const look = async (): Promise<Verdict<null>> => {
     const cluster = await readCluster(root, key);
     if (cluster === null) {
       throw new CliError(`${key.name} was deleted meanwhile`, EXIT_CODE.failure);
@@ -69,15 +68,15 @@ async function untilScaled(context: CommandContext, { key, folder }: LocalCluste
     const { resource } = cluster;
     const isCurrent = resource.status?.observedGeneration === resource.metadata.generation;
     if (isCurrent && conditionStatus(resource, "Ready") === "True") {
-      return;
+      return { kind: "done", result: null };
     }
-    if (context.clock.now() > endMs) {
-      const ready = resource.status?.conditions?.find(({ type }) => type === "Ready");
-      throw new CliError(
-        `${key.name} is not Ready after ${seconds} seconds: ${ready?.message ?? "its status is not known yet"}; scaling continues in the background`,
-        EXIT_CODE.unavailable,
-      );
-    }
-    await pause.sleep(POLL_MS, context.signal);
-  }
+    const ready = resource.status?.conditions?.find(({ type }) => type === "Ready");
+    const sentence = `${key.name} is not Ready after ${seconds} seconds: ${ready?.message ?? "its status is not known yet"}; scaling continues in the background`;
+    return {
+      kind: "waiting",
+      progress: null,
+      late: () => new CliError(sentence, EXIT_CODE.unavailable),
+    };
+  };
+  await follow(context, { look, wait: () => pause.sleep(POLL_MS, context.signal) });
 }

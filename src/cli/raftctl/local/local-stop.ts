@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { runLock } from "../../../operator/local-host/local-host.ts";
 import { endProcess } from "../../../operator/local-host/pod-process.ts";
 import { signalProcess } from "../../../operator/local-host/process-identity.ts";
@@ -10,7 +9,8 @@ import type { CommandContext } from "../shell/context.ts";
 import { findCluster, isUp } from "../clusters/local-clusters.ts";
 import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { resultLine } from "../shell/result.ts";
-import { CallDeadline } from "../../../utils/call-deadline.ts";
+import { pause } from "../../../utils/pause.ts";
+import { follow } from "../clusters/follow.ts";
 
 const POLL_MS = 50;
 const ORPHAN_GRACE_MS = 10_000;
@@ -39,7 +39,7 @@ export async function localStop(context: CommandContext): Promise<ExitCode> {
  * exit. That process stops its nodes gracefully first.
  */
 async function endSupervisor(
-  { signal }: CommandContext,
+  context: CommandContext,
   { key, folder }: LocalCluster,
   timeoutSeconds: number,
 ): Promise<void> {
@@ -49,16 +49,18 @@ async function endSupervisor(
     return;
   }
   signalProcess(holder, "SIGTERM");
-  using deadline = new CallDeadline({ timeoutMs: timeoutSeconds * 1000 });
-  while ((await lock.holder())?.pid === holder.pid) {
-    if (deadline.expired) {
-      throw new CliError(
-        `${key.name} is not stopped after ${timeoutSeconds} seconds: process ${holder.pid} is still stopping it`,
-        EXIT_CODE.unavailable,
-      );
-    }
-    await sleep(POLL_MS, undefined, { signal });
-  }
+  const late = (): CliError =>
+    new CliError(
+      `${key.name} is not stopped after ${timeoutSeconds} seconds: process ${holder.pid} is still stopping it`,
+      EXIT_CODE.unavailable,
+    );
+  await follow(context, {
+    look: async () =>
+      (await lock.holder())?.pid === holder.pid
+        ? { kind: "waiting", progress: null, late }
+        : { kind: "done", result: null },
+    wait: () => pause(POLL_MS, context.signal),
+  });
 }
 
 /**

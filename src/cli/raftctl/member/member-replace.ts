@@ -206,5 +206,5 @@ async function untilReplaced(context: CommandContext, target: Target): Promise<s
     };
     return { kind: "waiting", progress, late };
   };
-  return await follow(context, { cluster: target.cluster, judge });
+  return await follow(context, { look: () => target.cluster.read().then(judge) });
 }

@@ -286,7 +286,7 @@ async function askOperator(run: Run, chosen: Survivor, sinceMs: number): Promise
   };
   try {
     await cluster.request(RECOVER_FROM, text);
-    return await follow(context, { cluster, sinceMs, judge });
+    return await follow(context, { sinceMs, look: () => cluster.read().then(judge) });
   } catch (error) {
     if (context.signal.aborted && (await withdraw())) {
       throw new CliError(

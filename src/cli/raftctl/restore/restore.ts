@@ -396,7 +396,7 @@ async function until(run: Run, isThere: (seen: Seen) => boolean): Promise<Seen> 
         ),
     };
   };
-  return await follow(context, { cluster: target, sinceMs, judge });
+  return await follow(context, { sinceMs, look: () => target.read().then(judge) });
 }
 
 function backupOf({ context, request }: Run): string {

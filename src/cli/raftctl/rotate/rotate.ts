@@ -76,7 +76,11 @@ export async function rotate(context: CommandContext): Promise<ExitCode> {
   const after =
     id === null
       ? before
-      : await follow(context, { cluster, sinceMs, shown, judge: (now) => judge(context, now, id) });
+      : await follow(context, {
+          sinceMs,
+          shown,
+          look: async () => judge(context, await cluster.read(), id),
+        });
   const rotation = after.status?.rotation ?? null;
   const lines = command.flags.has("json")
     ? [JSON.stringify({ cluster: before.metadata.name, rotation })]
