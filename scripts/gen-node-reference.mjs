@@ -69,17 +69,28 @@ function optionsPage() {
   ];
 }
 
+const optionsOf = (command) => COMMANDS.find(({ name }) => name === command).options;
+
 /** Options that many commands share, and that the page lists once. */
 const OPTION_SETS = Object.entries({
-  client: COMMANDS.find(({ name }) => name === "kv put").options,
-  admin: COMMANDS.find(({ name }) => name === "member list").options,
+  client: optionsOf("kv put"),
+  admin: optionsOf("member list"),
+  bucket: optionsOf("snapshot keep").filter((option) => !optionsOf("demo").includes(option)),
+  cluster: optionsOf("local get"),
   kubectl: KUBECTL_OPTIONS,
 });
 
 function optionNames(options, sets) {
-  const set = sets.find(([, shared]) => shared.every((option) => options.includes(option)));
-  const own = options.filter((option) => set?.[1].includes(option) !== true);
-  return [...own.map((option) => `\`--${option}\``), ...(set ? [`*${set[0]}*`] : [])].join(", ");
+  let own = options;
+  const setNames = [];
+  for (const [name, shared] of sets) {
+    const others = own.filter((option) => !shared.includes(option));
+    if (own.length - others.length === shared.length) {
+      own = others;
+      setNames.push(`*${name}*`);
+    }
+  }
+  return [...own.map((option) => `\`--${option}\``), ...setNames].join(", ");
 }
 
 /** A command, and below it the options that have a particular meaning there. */
@@ -203,23 +214,18 @@ async function metricsPage() {
     HEADER,
     "# Metrics",
     "This page lists the Prometheus metrics of all programs, with their labels in braces. [Monitoring](../operating/monitoring.md) explains how to scrape them. Unless a type is given, a metric whose name ends in `_total` is a counter, and any other is a gauge. Members and the operator also export the usual metrics of Node.js, `process_*` and `nodejs_*`.",
-    '<a id="a-node-port-2381-metrics"></a>',
     "## Members",
     "Each member serves these metrics at `/metrics` on port 2381. A *peer* is another member, and the label `peer` is its node id.",
     node,
-    '<a id="a-node-for-dashboards-made-for-etcd-port-2381-metricsnamesetcd"></a>',
     "## Members, with etcd's names",
     "For [alerts and Grafana dashboards that were made for etcd](../operating/monitoring.md#alerts-and-dashboards-for-etcd), scrape `/metrics?names=etcd` on port 2381 or `/metrics` on port 2379, in a job whose name contains `etcd`. Both serve the metrics above and the following ones. A metric that appears in both lists has the labels shown here.",
     etcd,
-    '<a id="the-operator-port-8080-metrics"></a>',
     "## The operator",
     `The operator serves \`/metrics\` on port 8080. Grafana dashboards for controller-runtime work, because the operator exports the same metrics: ${usual.join(", ")}.`,
     operator,
-    '<a id="raftctl-archive---listen-metrics"></a>',
     "## Continuous backups",
     "The pod of a continuous backup serves these metrics at `/metrics` on port 2381. `raftctl archive` serves them at the address in `--listen`.",
     await metricsList(archiveRegistry),
-    '<a id="raftctl-mirror---listen-and-the-pod-of-a-raftmirror-port-2381-metrics"></a>',
     "## Mirrors",
     "The pod of a `RaftMirror` serves these metrics at `/metrics` on port 2381. `raftctl mirror` serves them at the address in `--listen`.",
     await metricsList(mirrorRegistry),

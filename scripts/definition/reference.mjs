@@ -10,6 +10,7 @@ const LIKE_IN_KUBERNETES = new Set([
   "auxiliaryPods.labels",
   "auxiliaryPods.annotations",
   "auxiliaryPods.resources",
+  "auxiliaryPods.env[]",
   "podTemplate.spec.tolerations[]",
   "podTemplate.spec.topologySpreadConstraints[]",
   "podTemplate.spec.affinity",
@@ -27,6 +28,31 @@ const LISTED_ELSEWHERE = new Map([
   ["spec.backup.destination", "`spec.destination` in a [RaftBackup](raftbackup.md#spec)"],
   ["status.destination", "`spec.destination`"],
 ]);
+/** These records are the operator's own, so the page leaves their fields to `kubectl explain`. */
+const RECORDS = new Set(
+  [
+    "nodeImages",
+    "archive.periods[]",
+    "archive.byRevisionOnly[]",
+    "archive.trialRestore",
+    "archive.requestedTrial",
+    "earlierArchives[]",
+    "operation",
+    "joinTimeout",
+    "upcomingPods[]",
+    "replacements",
+    "rollout.canary",
+    "rollout.proven",
+    "move",
+    "bootstrap.found[]",
+    "recovery",
+    "restore.report",
+    "restore.access",
+    "copiedPassword",
+    "fence",
+    "credentials",
+  ].map((path) => `status.${path}`),
+);
 /** Their rules are those of any container, or their descriptions say the same. */
 const WITHOUT_RULES = new Set([
   "replicas",
@@ -60,6 +86,7 @@ export function referenceOf(definition, { source, notes }) {
     "## spec",
     fieldsOf(spec, "spec"),
     "## status",
+    `\`kubectl explain ${names.singular}.status.FIELD\` describes any inner fields that are not listed here.`,
     fieldsOf(status, "status"),
   ]
     .filter((text) => text !== "")
@@ -95,7 +122,9 @@ function fieldsOf(root, rootName) {
       const place = places.get(element) ?? LISTED_ELSEWHERE.get(fullPath);
       places.set(element, `\`${fullPath}\``);
       if (place !== undefined) return [row(`It has the same fields as ${place}.`)];
-      return [row(), ...linesOf(element, `${at}.`, `${indent}  `)];
+      // The inner fields of a record need their descriptions too, which this call checks.
+      const inner = linesOf(element, `${at}.`, `${indent}  `);
+      return RECORDS.has(fullPath) ? [row()] : [row(), ...inner];
     });
   return linesOf(root, "", "").join("\n");
 }

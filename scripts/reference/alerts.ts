@@ -336,7 +336,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
       when: "the newest state that the continuous backup can restore is more than four minutes old",
       numbers: "240",
       meaning:
-        "Recent changes are not available for [point-in-time recovery](../operating/point-in-time-recovery.md). Clients are not affected. Automatic compaction [waits for the archiver](../operating/full-volumes.md#compaction-waits-for-archivers-and-mirrors), by default until it is an hour behind. After that, or if a client compacts these changes, the backup gets a gap.",
+        "Recent changes are not available for [point-in-time recovery](../operating/point-in-time-recovery.md). Clients are not affected. Compaction [waits for the archiver](../operating/full-volumes.md#compaction-waits-for-archivers-and-mirrors), by default until it is an hour behind. After that, or if a client compacts with `physical`, the backup gets a gap.",
       steps: [
         "Read the cause in `status.archive.message` of the `RaftCluster`.",
         "[Correct it](../operating/backups.md#when-a-backup-fails). The continuous backup then catches up by itself.",
@@ -350,7 +350,7 @@ export const ALERTS: Readonly<Record<string, Readonly<Record<string, AlertText>>
         "You cannot restore to a time inside the gap, usually because the cluster compacted those changes before they were archived.",
       steps: [
         "Read the period in `status.archive.gaps` of the `RaftCluster`. The continuous backup ends a gap by saving a new snapshot. If it cannot, `status.archive.message` says why.",
-        "To bridge longer outages in future, [keep more history](../operating/full-volumes.md#automatic-compaction).",
+        "To bridge longer outages in future, [let compaction wait longer](../operating/full-volumes.md#compaction-waits-for-archivers-and-mirrors).",
       ],
     },
     RaftTrialRestoreFailed: {

@@ -319,7 +319,7 @@ export const CLUSTER_CONDITIONS: {
   },
   ScaleBlocked: {
     whenTrue: "The operator has to add, remove or replace a member, but cannot do so now.",
-    refersTo: ["Stalled"],
+    refersTo: ["Stalled", "Degraded"],
     reasons: {
       True: {
         MembersNotHealthy: [
@@ -420,7 +420,7 @@ export const CLUSTER_CONDITIONS: {
     whenTrue: "The operator is changing the cluster, or is waiting for its members.",
     notes:
       "While [`Stalled`](#stalled) is True, this condition is False and repeats the reason of `Stalled`.",
-    refersTo: ["UpToDate"],
+    refersTo: ["UpToDate", "Stalled"],
     reasons: {
       True: {
         Bootstrapping: BootstrapPending,
@@ -536,6 +536,7 @@ export const CLUSTER_CONDITIONS: {
   Authenticated: {
     whenTrue: "Every client must authenticate as a user.",
     notes: "Every cluster has this condition, so it shows which clusters admit anonymous clients.",
+    refersTo: ["Degraded"],
     reasons: {
       True: { UsersRequired: "nothing" },
       False: {

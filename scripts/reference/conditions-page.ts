@@ -34,10 +34,7 @@ export function conditionsPage(): readonly string[] {
     "This page explains the status conditions of [RaftCluster](#raftcluster), [RaftUser](#raftuser), [RaftBackup](#raftbackup) and [RaftMirror](#raftmirror), and the operator's [events](#events). `kubectl describe` shows both. If you only have a symptom, start with [troubleshooting](../operating/troubleshooting.md).",
     "Each condition has a *reason*, which is a stable word that scripts can compare, and a *message* with the details. The tables have the reasons that may need your attention. The reasons for which you only wait or do nothing are listed below each table, with the status of the condition in parentheses. `NAME` below stands for the name of the resource.",
     "## RaftCluster",
-    table(
-      ["condition", "what True means"],
-      conditions.map(([type, { whenTrue }]) => [linkTo(type), whenTrue]),
-    ),
+    conditions.map(([type]) => linkTo(type)).join(" · "),
     "`Ready`, `Available`, `Stalled`, `Degraded` and `ScaleBlocked` report a problem only after it has lasted for six seconds, and stop reporting it six seconds after it has ended. A normal election therefore does not show. Changes of the spec, orderly restarts, and lost, damaged or diverged volumes are reported at once.",
     ...conditions.flatMap(([type, text]) => conditionSection(type, text)),
     "### The continuous backup",
