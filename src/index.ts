@@ -134,6 +134,7 @@ export type {
   SnapshotOptions,
   Stamp,
   StateBatch,
+  VersionRange,
   StateMachine,
   StateMachineCore,
   StateStage,

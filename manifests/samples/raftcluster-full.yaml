@@ -157,6 +157,9 @@ spec:
   # The highest disk format that the cluster may begin to use, so that it can still be downgraded. Default: no limit.
   # maxFormatVersion: 17
 
+  # The highest version of a custom state machine that the cluster may switch to, so that the earlier image can return. Default: no limit.
+  # maxRulesVersion: 2
+
   # Encryption of connections. Changes restart nothing, except that an older cluster without certificates replaces its pods once to get them.
   # tls:
   #   client:

@@ -60,6 +60,7 @@ export function decodeSettings(request: raft.v1.StatusRequest) {
     history: bounds && { bounds, areDefault: request.historyBoundsAreDefault },
     holdPolicy: holdPolicy ? checkHoldPolicy(holdPolicy) : null,
     formatLimit: request.formatLimit ? (request.formatLimit.version ?? 0) : null,
+    rulesLimit: rulesLimitIn(request),
     tlsPolicy: checkTlsPolicy(request.tlsPolicy),
     abandonedClusterIds: checkAbandoned(request.abandonedClusters),
     suspendedTenants: request.suspendedTenants
@@ -71,6 +72,16 @@ export function decodeSettings(request: raft.v1.StatusRequest) {
     admittedClusterId: request.admittedClusterId || null,
     admission: request.admission ? checkAdmission(new raft.v1.Admission(request.admission)) : null,
   };
+}
+
+/** An operator of release 0.7.0 sends only the limit of the format, and holds no switch back. */
+function rulesLimitIn({
+  rulesLimit,
+  formatLimit,
+}: raft.v1.StatusRequest): { readonly version: number; readonly isHeld: boolean } | null {
+  return (rulesLimit ?? formatLimit)
+    ? { version: rulesLimit?.version ?? 0, isHeld: rulesLimit?.isHeld ?? false }
+    : null;
 }
 
 export type AdmissionSetting = Pick<raft.v1.Admission, "id" | "isComplete" | "closesPort">;

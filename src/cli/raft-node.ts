@@ -28,9 +28,13 @@ async function check(
 ): Promise<ExitCode> {
   const { checkModule } = await import("../process/hosting/module-check.ts");
   try {
-    const { rulesVersion, indexes, resolvesIndexes = false } = await checkModule(module, options);
+    const checked = await checkModule(module, options);
+    const { rulesVersion, ranges, indexes, resolvesIndexes = false } = checked;
     const version = rulesVersion === null ? "" : `, and has version ${rulesVersion} of its rules`;
     console.log(`the state machine can be loaded${version}`);
+    if (ranges !== undefined) {
+      console.log(`its releases are ${JSON.stringify(ranges)}`);
+    }
     if (indexes.length > 0) {
       console.log(`its indexes are ${JSON.stringify(indexes)}`);
     }

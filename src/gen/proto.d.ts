@@ -9108,6 +9108,9 @@ export namespace raft {
             /** StatusRequest admission. */
             admission?: (raft.v1.Admission.$Properties|null);
 
+            /** StatusRequest rulesLimit. */
+            rulesLimit?: (raft.v1.RulesLimit.$Properties|null);
+
             /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @param message StatusRequest message or plain object to encode
@@ -9179,6 +9182,9 @@ export namespace raft {
 
                 /** StatusRequest admission */
                 admission?: (raft.v1.Admission.$Properties|null);
+
+                /** StatusRequest rulesLimit */
+                rulesLimit?: (raft.v1.RulesLimit.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -9552,6 +9558,69 @@ export namespace raft {
 
             /** Shape of a FormatLimit. */
             type $Shape = raft.v1.FormatLimit.$Properties;
+        }
+
+        /**
+         * Properties of a RulesLimit.
+         * @deprecated Use raft.v1.RulesLimit.$Properties instead.
+         */
+        interface IRulesLimit extends raft.v1.RulesLimit.$Properties {
+        }
+
+        /** Represents a RulesLimit. */
+        class RulesLimit {
+
+            /**
+             * Constructs a new RulesLimit.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.RulesLimit.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RulesLimit version. */
+            version: number;
+
+            /** RulesLimit isHeld. */
+            isHeld: boolean;
+
+            /**
+             * Encodes the specified RulesLimit message. Does not implicitly {@link raft.v1.RulesLimit.verify|verify} messages.
+             * @param message RulesLimit message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.RulesLimit.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RulesLimit message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.RulesLimit & raft.v1.RulesLimit.$Shape} RulesLimit
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RulesLimit & raft.v1.RulesLimit.$Shape;
+        }
+
+        namespace RulesLimit {
+
+            /** Properties of a RulesLimit. */
+            interface $Properties {
+
+                /** RulesLimit version */
+                version?: (number|null);
+
+                /** RulesLimit isHeld */
+                isHeld?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RulesLimit. */
+            type $Shape = raft.v1.RulesLimit.$Properties;
         }
 
         /**
@@ -14986,6 +15055,12 @@ export namespace raft {
             /** MachineStatus calls. */
             calls: raft.v1.CallTotals.$Properties[];
 
+            /** MachineStatus allowedRulesVersion. */
+            allowedRulesVersion: number;
+
+            /** MachineStatus awaitsRollout. */
+            awaitsRollout: boolean;
+
             /**
              * Encodes the specified MachineStatus message. Does not implicitly {@link raft.v1.MachineStatus.verify|verify} messages.
              * @param message MachineStatus message or plain object to encode
@@ -15042,6 +15117,12 @@ export namespace raft {
 
                 /** MachineStatus calls */
                 calls?: (raft.v1.CallTotals.$Properties[]|null);
+
+                /** MachineStatus allowedRulesVersion */
+                allowedRulesVersion?: (number|null);
+
+                /** MachineStatus awaitsRollout */
+                awaitsRollout?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

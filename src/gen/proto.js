@@ -22103,6 +22103,7 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.RevokedNames.$Properties|null} [revokedNames] StatusRequest revokedNames
              * @property {raft.v1.UserLabels.$Properties|null} [userLabels] StatusRequest userLabels
              * @property {raft.v1.Admission.$Properties|null} [admission] StatusRequest admission
+             * @property {raft.v1.RulesLimit.$Properties|null} [rulesLimit] StatusRequest rulesLimit
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -22264,6 +22265,14 @@ export const raft = $root.raft = (() => {
             StatusRequest.prototype.admission = null;
 
             /**
+             * StatusRequest rulesLimit.
+             * @member {raft.v1.RulesLimit.$Properties|null|undefined} rulesLimit
+             * @memberof raft.v1.StatusRequest
+             * @instance
+             */
+            StatusRequest.prototype.rulesLimit = null;
+
+            /**
              * Encodes the specified StatusRequest message. Does not implicitly {@link raft.v1.StatusRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusRequest
@@ -22312,6 +22321,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.Admission.encode(message.admission, writer.uint32(/* id 15, wireType 2 =*/122).fork(), _depth + 1).ldelim();
                 if (message.suspendedTenants != null && $Object.hasOwnProperty.call(message, "suspendedTenants"))
                     $root.raft.v1.SuspendedTenants.encode(message.suspendedTenants, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
+                if (message.rulesLimit != null && $Object.hasOwnProperty.call(message, "rulesLimit"))
+                    $root.raft.v1.RulesLimit.encode(message.rulesLimit, writer.uint32(/* id 21, wireType 2 =*/170).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22467,6 +22478,12 @@ export const raft = $root.raft = (() => {
                             if (wireType !== 2)
                                 break;
                             message.admission = $root.raft.v1.Admission.decode(reader, reader.size(), $undefined, _depth + 1, message.admission);
+                            continue;
+                        }
+                    case 21: {
+                            if (wireType !== 2)
+                                break;
+                            message.rulesLimit = $root.raft.v1.RulesLimit.decode(reader, reader.size(), $undefined, _depth + 1, message.rulesLimit);
                             continue;
                         }
                     }
@@ -23385,6 +23402,162 @@ export const raft = $root.raft = (() => {
             };
 
             return FormatLimit;
+        })();
+
+        v1.RulesLimit = (function() {
+
+            /**
+             * Properties of a RulesLimit.
+             * @typedef {Object} raft.v1.RulesLimit.$Properties
+             * @property {number|null} [version] RulesLimit version
+             * @property {boolean|null} [isHeld] RulesLimit isHeld
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RulesLimit.
+             * @memberof raft.v1
+             * @interface IRulesLimit
+             * @augments raft.v1.RulesLimit.$Properties
+             * @deprecated Use raft.v1.RulesLimit.$Properties instead.
+             */
+
+            /**
+             * Shape of a RulesLimit.
+             * @typedef {raft.v1.RulesLimit.$Properties} raft.v1.RulesLimit.$Shape
+             */
+
+            /**
+             * Constructs a new RulesLimit.
+             * @memberof raft.v1
+             * @classdesc Represents a RulesLimit.
+             * @constructor
+             * @param {raft.v1.RulesLimit.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RulesLimit = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RulesLimit version.
+             * @member {number} version
+             * @memberof raft.v1.RulesLimit
+             * @instance
+             */
+            RulesLimit.prototype.version = 0;
+
+            /**
+             * RulesLimit isHeld.
+             * @member {boolean} isHeld
+             * @memberof raft.v1.RulesLimit
+             * @instance
+             */
+            RulesLimit.prototype.isHeld = false;
+
+            /**
+             * Encodes the specified RulesLimit message. Does not implicitly {@link raft.v1.RulesLimit.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.RulesLimit
+             * @static
+             * @param {raft.v1.RulesLimit.$Properties} message RulesLimit message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RulesLimit.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.version);
+                if (message.isHeld != null && $Object.hasOwnProperty.call(message, "isHeld") && message.isHeld !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isHeld);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RulesLimit message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.RulesLimit
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.RulesLimit & raft.v1.RulesLimit.$Shape} RulesLimit
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RulesLimit.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.RulesLimit();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.version = value;
+                            else
+                                delete message.version;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isHeld = value;
+                            else
+                                delete message.isHeld;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return RulesLimit;
         })();
 
         v1.HoldPolicy = (function() {
@@ -36888,6 +37061,8 @@ export const raft = $root.raft = (() => {
              * @property {string|null} [locale] MachineStatus locale
              * @property {Array.<raft.v1.IndexStatus.$Properties>|null} [indexes] MachineStatus indexes
              * @property {Array.<raft.v1.CallTotals.$Properties>|null} [calls] MachineStatus calls
+             * @property {number|null} [allowedRulesVersion] MachineStatus allowedRulesVersion
+             * @property {boolean|null} [awaitsRollout] MachineStatus awaitsRollout
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -37011,6 +37186,22 @@ export const raft = $root.raft = (() => {
             MachineStatus.prototype.calls = $util.emptyArray;
 
             /**
+             * MachineStatus allowedRulesVersion.
+             * @member {number} allowedRulesVersion
+             * @memberof raft.v1.MachineStatus
+             * @instance
+             */
+            MachineStatus.prototype.allowedRulesVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * MachineStatus awaitsRollout.
+             * @member {boolean} awaitsRollout
+             * @memberof raft.v1.MachineStatus
+             * @instance
+             */
+            MachineStatus.prototype.awaitsRollout = false;
+
+            /**
              * Encodes the specified MachineStatus message. Does not implicitly {@link raft.v1.MachineStatus.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.MachineStatus
@@ -37051,6 +37242,10 @@ export const raft = $root.raft = (() => {
                 if (message.calls != null && message.calls.length)
                     for (let i = 0; i < message.calls.length; ++i)
                         $root.raft.v1.CallTotals.encode(message.calls[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+                if (message.allowedRulesVersion != null && $Object.hasOwnProperty.call(message, "allowedRulesVersion") && (typeof message.allowedRulesVersion === "object" ? message.allowedRulesVersion.low || message.allowedRulesVersion.high : message.allowedRulesVersion !== 0))
+                    writer.uint32(/* id 12, wireType 0 =*/96).uint64(message.allowedRulesVersion);
+                if (message.awaitsRollout != null && $Object.hasOwnProperty.call(message, "awaitsRollout") && message.awaitsRollout !== false)
+                    writer.uint32(/* id 13, wireType 0 =*/104).bool(message.awaitsRollout);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -37186,6 +37381,24 @@ export const raft = $root.raft = (() => {
                             if (!(message.calls && message.calls.length))
                                 message.calls = [];
                             message.calls.push($root.raft.v1.CallTotals.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.allowedRulesVersion = value;
+                            else
+                                delete message.allowedRulesVersion;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.awaitsRollout = value;
+                            else
+                                delete message.awaitsRollout;
                             continue;
                         }
                     }

@@ -77,6 +77,8 @@ export interface SpecFields {
   };
   /** The highest disk format that the cluster may begin to use, so that it can still be downgraded. A request that needs a newer one is refused. A value below 19 counts as 19, because every format up to that one is always usable. The condition FormatLimited reports whether the cluster is within the limit. A change restarts nothing. */
   readonly maxFormatVersion?: number;
+  /** The highest version of a custom state machine that the cluster may switch to, so that the earlier image can still be put back. It cannot undo a switch, and a change restarts nothing. The key-value store and members of release 0.7.0 ignore it. */
+  readonly maxRulesVersion?: number;
   /** When the image is pulled, as for any container. */
   readonly imagePullPolicy: "Always" | "IfNotPresent" | "Never";
   /** Secrets of the same namespace that hold registry credentials. */

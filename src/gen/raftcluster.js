@@ -134,6 +134,12 @@ export const RESOURCE_SCHEMA = {
      "minimum": 1,
      "maximum": 1000
     },
+    "maxRulesVersion": {
+     "type": "integer",
+     "format": "int32",
+     "minimum": 1,
+     "maximum": 999999999
+    },
     "imagePullPolicy": {
      "type": "string",
      "enum": [

@@ -11,6 +11,7 @@ import { Http2Dialer } from "../transport/http2-dialer.ts";
 import type { TransportMetrics } from "../transport/transport-metrics.ts";
 import type { AdmittedStream, ClientRules, Introduction } from "../transport/types.ts";
 import { MIB } from "../utils/byte-units.ts";
+import { announcedVersion } from "./hosting/rules-choice.ts";
 import type {
   AssignedOptions,
   HostedMachine,
@@ -171,7 +172,7 @@ function createTransport(
       clusterId,
       self: { nodeId, address, storeId },
       versions: { min: PEER_FORMAT_MIN, max: FORMAT_VERSIONS.max },
-      ...(rulesVersions === null ? {} : { rulesVersion: rulesVersions.known }),
+      ...(rulesVersions === null ? {} : { rulesVersion: announcedVersion(rulesVersions, options) }),
       tickMs: options.tickMs,
       electionTimeoutMs: options.electionTicks * options.tickMs,
       queueMessagesMax: PEER_QUEUE_MESSAGES_MAX,

@@ -573,7 +573,8 @@ export class NodeProcess implements ProcessControl {
     }
     if (needsIdentity(this.#storage.identity(), request)) {
       const { clusterId, nodeId } = request;
-      const initial = this.#restored.begin(step, this.#clients.foundingMode(step.authMode));
+      const floor = this.#clients.foundingMode(step.authMode);
+      const initial = await this.#restored.begin(step, floor, this.#settings);
       if (step.name === "bootstrap") {
         await this.#clients.found(step.authMode);
       }
@@ -618,6 +619,7 @@ export class NodeProcess implements ProcessControl {
         historyBounds: () => this.#settings.history.bounds,
         holdPolicy: () => this.#settings.history.holdPolicy,
         formatLimit: () => this.#settings.formatLimit.version,
+        rulesLimit: () => this.#settings.rulesLimit,
         isAbandoned: (id) => this.#dependencies.abandoned.isReplaced(id),
         abandoned: () => this.#noteReplaced(clusterId),
         authorization: () => adminToken.authorization(),

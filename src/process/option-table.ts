@@ -384,6 +384,13 @@ export function declareOptions(option: DeclareOption) {
       help: "the highest format that the cluster may begin to use, so that it can still be downgraded; a request that needs a newer one is refused; a value below 19 counts as 19, and 0 means no limit",
       parse: integer({ min: 1, max: 1000, orZero: true }),
     }),
+    maxRulesVersion: option({
+      name: "max-rules-version",
+      placeholder: "VERSION",
+      default: "0",
+      help: "custom state machine only: the highest version of its rules that the cluster may switch to, so that the earlier module can still return; 0 means no limit",
+      parse: integer({ min: 1, max: 999_999_999, orZero: true }),
+    }),
     checks: {
       intervalSeconds: option({
         name: "check-interval-seconds",

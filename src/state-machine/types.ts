@@ -121,14 +121,30 @@ export interface SnapshotOptions {
     | { readonly kind: "peer"; readonly formatVersion: number };
 }
 
+/** The versions from `min` to `max`, both included. */
+export interface VersionRange {
+  readonly min: number;
+  readonly max: number;
+}
+
 /**
  * For a state machine whose commands can get a new meaning while members run both versions of its
  * code. The leader switches to a version once every member, including learners, has reported that
- * it knows it.
+ * same version.
  */
 export interface RulesVersions {
   /** The newest version of the state machine's code that this member can run. */
   readonly known: number;
+  /**
+   * The versions of each release in this member's code, with the newest first. The cluster switches
+   * only to the `max` of a release. By default, the code runs every version up to `known`.
+   */
+  readonly ranges?: readonly VersionRange[];
+  /**
+   * Is called before the member starts, and throws a StateMachineError NEWER_FORMAT if its code
+   * cannot continue from the stored state.
+   */
+  check?(): void;
   /**
    * The version of the state machine's code that all members use. It is part of the replicated
    * state.

@@ -14,8 +14,10 @@ import {
   unlistedIndexesOf,
 } from "../state-machine/rows/index-spec.ts";
 import { loadAfresh } from "../state-machine/rows/fresh-module.ts";
+import { checkReleases, neededRelease } from "../state-machine/rows/releases.ts";
 import { decodeRowEntry, encodeSwitch } from "../state-machine/rows/row-entry.ts";
 import { UNLISTED_INDEX } from "../state-machine/rows/row-state-machine.ts";
+import type { StampedRowRules } from "../state-machine/rows/types.ts";
 import { stampOf } from "../state-machine/sessions/session-envelope.ts";
 import type { CommandResult, Stamp } from "../state-machine/types.ts";
 import { type Logger, SILENT_LOGGER } from "../utils/logger.ts";
@@ -31,7 +33,10 @@ const TIMERS_AT_ONCE_MAX = 1_000_000;
 export interface TestClusterOptions {
   /** The Unix time at which the fake clock begins. The default is 1 January 2030. */
   readonly now?: number;
-  /** The version that is in force until `upgrade`. The default is that of the definition. */
+  /**
+   * The version that is in force until `upgrade`, whose code and indexes come from the definition's
+   * `previous`. The default is the definition's own version, as in a new cluster.
+   */
   readonly version?: number;
   /**
    * The URL or the absolute path of the module that exports the definition. The second copy is then
@@ -39,8 +44,9 @@ export interface TestClusterOptions {
    */
   readonly module?: URL | string;
   /**
-   * The definition that the cluster runs before the upgrade. Until `upgrade`, its version and its
-   * indexes are in force, and each command must have the same effect with both definitions.
+   * A copy of the definition that runs in production, to check `oldestVersion` or a change without
+   * a new version. Until `upgrade`, its version and its indexes are in force, and each command must
+   * have the same effect with both definitions.
    */
   readonly previous?: StateMachineDefinition;
   readonly limits?: TestLimits;
@@ -99,10 +105,12 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
     checkInteger("now", now, { min: 0, max: Number.MAX_SAFE_INTEGER });
     checkInteger("previous.version", first.version, { min: 1, max: definition.version });
     checkInteger("version", version, { min: 1, max: first.version });
+    checkReleases(definition);
+    neededRelease(definition, version);
     if (first.version === definition.version) {
       checkSameIndexes(first, definition);
     }
-    checkNoneForgotten(first, definition);
+    checkNoneForgotten(previous ?? definition.previous ?? definition, definition);
     const logger: Logger = {
       ...SILENT_LOGGER,
       info: (message, { call, fields } = {}) => {
@@ -125,7 +133,7 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
     this.#twins.rows.administration?.observe({ hasLed: () => true, called: () => undefined });
     this.#upgrade = switchOf(definition, definition.version);
     this.#now = now;
-    this.#queue = this.#apply(switchOf(first, version), null);
+    this.#queue = this.#apply(switchOf(neededRelease(first, version), version), null);
     this.client = typedClient(this.#callsOf(null));
   }
 
@@ -316,7 +324,7 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
   }
 }
 
-function switchOf(definition: StateMachineDefinition, version: number): Uint8Array {
+function switchOf(definition: StampedRowRules, version: number): Uint8Array {
   const { commandBytesMax = COMMAND_BYTES_DEFAULT } = definition;
   return encodeSwitch(version, { commandBytesMax, indexes: indexesOf(definition) });
 }
@@ -333,7 +341,7 @@ function checkSameIndexes(previous: StateMachineDefinition, next: StateMachineDe
 }
 
 /** A test may declare tables for other definitions, so only an index that is lost counts. */
-function checkNoneForgotten(previous: StateMachineDefinition, next: StateMachineDefinition): void {
+function checkNoneForgotten(previous: StampedRowRules, next: StateMachineDefinition): void {
   const [before, after] = [indexesOf(previous).map(nameOfIndex), indexesOf(next).map(nameOfIndex)];
   const forgotten = unlistedIndexesOf(next).filter(
     (name) => before.includes(name) && !after.includes(name),

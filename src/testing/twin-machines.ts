@@ -106,7 +106,7 @@ export class TwinMachines {
         const call = asBuffer(data).toString().replace("\0", "").slice(0, CHARACTERS_SHOWN);
         throw new NondeterminismError(
           this.#isMixed
-            ? `after ${call}, ${name} is ${first} with the new module and ${second} with the previous one: keep the old behaviour until context.version has the new number`
+            ? `after ${call}, ${name} is ${first} with the new module and ${second} with the previous one: the code of a version that is in force must not change, so raise the version and pass the unchanged definition as previous`
             : `after ${call}, ${name} is ${first} on one member and ${second} on another: a command may depend only on its input, its context and the rows`,
         );
       }

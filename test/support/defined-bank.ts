@@ -45,6 +45,7 @@ export type Bank = StateMachineDefinition<
 /** A small definition with every feature. Version 2 has added the command `reset`. */
 export const bank: Bank = defineStateMachine({
   version: 2,
+  oldestVersion: 1,
   timers: [payment],
   freeingSpace: ["reset"],
   commands: {

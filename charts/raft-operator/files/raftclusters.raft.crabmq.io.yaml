@@ -159,6 +159,12 @@ spec:
                   format: int32
                   minimum: 1
                   maximum: 1000
+                maxRulesVersion:
+                  description: The highest version of a custom state machine that the cluster may switch to, so that the earlier image can still be put back. It cannot undo a switch, and a change restarts nothing. The key-value store and members of release 0.7.0 ignore it.
+                  type: integer
+                  format: int32
+                  minimum: 1
+                  maximum: 999999999
                 imagePullPolicy:
                   description: When the image is pulled, as for any container.
                   type: string

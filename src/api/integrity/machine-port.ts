@@ -36,6 +36,8 @@ export interface CallTotals {
 export interface MachineStatus {
   readonly rulesVersion: number;
   readonly knownRulesVersion: number;
+  readonly allowedRulesVersion: number;
+  readonly awaitsRollout: boolean;
   readonly codeHash: string;
   readonly isEmbedded: boolean;
   readonly timeZone: string;

@@ -5,6 +5,9 @@ export interface NodeMachine {
   /** Both versions are null if the state machine has no versions. */
   readonly rulesVersion: number | null;
   readonly knownRulesVersion: number | null;
+  /** These are missing unless something holds the switch to the known version back. */
+  readonly allowedRulesVersion?: number;
+  readonly awaitsRollout?: true;
   readonly codeHash: string;
   readonly isEmbedded: boolean;
   /** These are missing if the node does not report both. */
@@ -54,7 +57,7 @@ export function machineFrom({ machine }: raft.v1.StatusResponse): {
   if (machine === null || machine === undefined) {
     return {};
   }
-  const { timers, timeZone, locale } = machine;
+  const { timers, timeZone, locale, allowedRulesVersion, awaitsRollout } = machine;
   const indexes = (machine.indexes ?? []).map((index) => ({
     name: index.name ?? "",
     state: index.state ?? "",
@@ -74,6 +77,8 @@ export function machineFrom({ machine }: raft.v1.StatusResponse): {
     machine: {
       rulesVersion: machine.rulesVersion || null,
       knownRulesVersion: machine.knownRulesVersion || null,
+      ...(allowedRulesVersion ? { allowedRulesVersion } : {}),
+      ...(awaitsRollout === true && { awaitsRollout }),
       codeHash: machine.codeHash ?? "",
       isEmbedded: machine.isEmbedded ?? false,
       ...(timeZone && locale && { timeZone, locale }),

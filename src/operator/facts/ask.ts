@@ -18,6 +18,7 @@ import type { ProtectionCheck } from "./protection.ts";
 import type { CertificateState } from "../cluster-certificates/certificate-keeper.ts";
 import { formatLimitOf } from "../crd/format-limit.ts";
 import { abandonedClusters } from "./abandoned-clusters.ts";
+import { rulesLimitOf } from "./rules-limit.ts";
 
 export type { NodeReport } from "./ask-pod.ts";
 
@@ -190,6 +191,7 @@ function settingsOf(seen: Look): MemberSettings {
     tlsPolicy: spec.paused ? undefined : status?.tls?.policy,
     historyBounds: hasNewSettings ? historyBoundsOf(cluster) : undefined,
     formatLimit: spec.paused ? undefined : { version: formatLimitOf(spec) ?? 0 },
+    rulesLimit: spec.paused ? undefined : rulesLimitOf(cluster, seen.pods),
     userLabels: spec.paused ? undefined : userLabelsOf(cluster),
     holdPolicy: spec.paused ? undefined : holdPolicyOf(cluster),
     suspendedTenants: spec.paused ? undefined : { keyPrefixes: suspendedPrefixes(cluster) },

@@ -23,6 +23,8 @@ export function createApplicationParts(
   options: ApplicationOptions & { readonly newFormatsAfterMs: number },
   dependencies: ApplicationDependencies & {
     readonly node: Pick<RaftNode, "isLeader" | "useFormat">;
+    /** The version of the rules that this member announces to its peers. */
+    readonly announced?: number;
     readonly clock: Clock;
     readonly logger: Logger;
   },

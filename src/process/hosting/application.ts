@@ -13,6 +13,7 @@ import {
 import type { RulesVersions, Stamp } from "../../state-machine/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { mayBeDebugged } from "../../utils/debugging.ts";
+import { firstVersion, NO_RULES_LIMIT, type RulesLimit } from "./rules-choice.ts";
 
 /** How long one attempt to prepare the cluster for stamps may take. */
 const PREPARE_MS_MAX = 10_000;
@@ -28,8 +29,9 @@ export interface ApplicationDependencies {
   readonly rules: RulesVersions | null;
   /** Returns the format version that the cluster uses. It is called for every command. */
   readonly formatUsed: () => number;
-  /** Returns the newest version of the rules that a peer knows, or null if it is not connected. */
+  /** Returns the version of the rules that a peer announces, or null if it is not connected. */
   readonly knownBy: (nodeId: NodeId) => number | null;
+  readonly rulesLimit?: (() => RulesLimit) | undefined;
   /**
    * Returns the Unix time. While this member does not know it yet, the result is a promise that
    * resolves when it is worth asking again.
@@ -104,15 +106,14 @@ export class Application implements ApplicationPort {
   /**
    * Returns the bytes to propose for a switch of the rules. It gets a stamp, so that the new
    * version of a module can rely on stamps from its first command. Returns null while this member
-   * does not know the time, or cannot describe that version.
+   * does not know the time.
    */
   encodeSwitch(rules: RulesVersions, version: number): Uint8Array | null {
     if (this.rows === null) {
       return rules.switchTo(version);
     }
-    // A switch carries the limit and the indexes of its version, which a later module lacks.
-    const formatMin = this.#hasIndexes() ? FORMAT_VERSION_CHECKS : 0;
-    return version < rules.known ? null : this.#stampSwitch(rules, { version, formatMin });
+    const formatMin = this.#mayHaveIndexes(version) ? FORMAT_VERSION_CHECKS : 0;
+    return this.#stampSwitch(rules, { version, formatMin });
   }
 
   /** Returns a stamp of the format version that the cluster uses. */
@@ -148,7 +149,7 @@ export class Application implements ApplicationPort {
    * so that a new cluster applies its first command with the version of its module.
    */
   async begin(call: RequestOptions & { readonly caller?: string | null }): Promise<void> {
-    const { node, rules, knownBy } = this.#dependencies;
+    const { node, rules } = this.#dependencies;
     if (this.#hasBegun() || rules === null) {
       return;
     }
@@ -156,20 +157,28 @@ export class Application implements ApplicationPort {
     if (this.#hasBegun() || !this.#usesStamps(call.caller ?? null)) {
       return;
     }
-    const { nodeId, memberBook, formats } = node.status();
-    // A new cluster does not wait for a member that is down, because all began with one module.
-    const absent = this.rows?.isEmpty() === true ? rules.known : 0;
-    const known = memberBook.members.map((member) =>
-      member.nodeId === nodeId ? rules.known : (knownBy(member.nodeId) ?? absent),
-    );
-    const shared = Math.max(rules.used(), Math.min(rules.known, ...known));
-    const version = shared < rules.known ? rules.used() : shared;
-    const needed = version === rules.known && this.#hasIndexes() ? FORMAT_VERSION_CHECKS : 0;
-    const formatMin = this.#isFounder ? formats.usable : needed;
+    const version = this.#firstVersion(rules);
+    const needed = this.#mayHaveIndexes(version) ? FORMAT_VERSION_CHECKS : 0;
+    const formatMin = this.#isFounder ? node.status().formats.usable : needed;
     const stamped = this.#stampSwitch(rules, { version, formatMin });
     if (stamped !== null) {
       await node.propose(stamped, call);
     }
+  }
+
+  #firstVersion(rules: RulesVersions): number {
+    const { node, knownBy, rulesLimit } = this.#dependencies;
+    const { nodeId, memberBook } = node.status();
+    const { version: limit, isHeld } = rulesLimit?.() ?? NO_RULES_LIMIT;
+    const announced = memberBook.members.map((member) =>
+      member.nodeId === nodeId ? rules.known : knownBy(member.nodeId),
+    );
+    if (this.rows?.isEmpty() === true) {
+      // A new cluster does not wait for a member that is down, because all began with one module.
+      return firstVersion(rules, Math.min(limit, ...announced.map((one) => one ?? Infinity)));
+    }
+    const isAgreed = !isHeld && announced.every((one) => one === rules.known);
+    return isAgreed ? firstVersion(rules, limit) : rules.used();
   }
 
   /**
@@ -187,8 +196,11 @@ export class Application implements ApplicationPort {
   }
 
   /** Indexes need format version 18, so such a module does not wait for the downgrade window. */
-  #hasIndexes(): boolean {
-    return (this.rows?.administration?.declaredIndexes.length ?? 0) > 0;
+  #mayHaveIndexes(version: number): boolean {
+    const { known, ranges = [] } = this.#dependencies.rules ?? {};
+    return version === known
+      ? (this.rows?.administration?.declaredIndexes.length ?? 0) > 0
+      : ranges.some(({ max }) => max === version);
   }
 
   #hasBegun(): boolean {

@@ -26,6 +26,16 @@ export function registerMachineMetrics(
     () => status()?.knownRulesVersion,
   );
   metrics.readGauge(
+    "raft_rules_allowed_version",
+    "Newest version in this member's code that maxRulesVersion allows; 0 if it allows the known one",
+    () => status()?.allowedRulesVersion,
+  );
+  metrics.readGauge(
+    "raft_rules_awaits_rollout",
+    "1 while a new version of the rules waits for the operator to complete its rollout",
+    of(({ awaitsRollout }) => Number(awaitsRollout)),
+  );
+  metrics.readGauge(
     "raft_rules_code_hash",
     "Hash of a custom state machine's code, as a number",
     of(({ codeHash }) => Number.parseInt(codeHash, 16)),

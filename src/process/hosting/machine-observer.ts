@@ -16,6 +16,7 @@ import type { Logger } from "../../utils/logger.ts";
 import { MemberExchange } from "../integrity/member-exchange.ts";
 import type { MachineCallMetrics } from "./call-metrics.ts";
 import { codeHashOf } from "./code-hash.ts";
+import { newestUpTo, NO_RULES_LIMIT, type RulesLimit } from "./rules-choice.ts";
 import type { CustomChoice } from "./trial-machine.ts";
 
 interface Identity {
@@ -29,6 +30,7 @@ interface ObserverDependencies extends RemoteExchangeDependencies {
   readonly stateMachine: Pick<StateMachine, "appliedIndex">;
   readonly rows: RowInspection | null;
   readonly rulesVersions: RulesVersions | null;
+  readonly rulesLimit?: (() => RulesLimit) | undefined;
   readonly callMetrics: Pick<MachineCallMetrics, "totals">;
   readonly storage: Pick<Storage, "initialState" | "memberBook">;
   readonly clock: Clock;
@@ -89,20 +91,25 @@ export class MachineObserver implements MachinePort {
   }
 
   status(): MachineStatus {
-    const { rulesVersions, rows, callMetrics, logger } = this.#dependencies;
+    const { rulesVersions, rulesLimit, rows, callMetrics, logger } = this.#dependencies;
     try {
       this.#rulesVersion = rulesVersions?.used() ?? 0;
     } catch (err) {
       // A member whose store is damaged or awaits a snapshot must still be able to say so.
       logger.debug("the version of the rules cannot be read", { err });
     }
+    const known = rulesVersions?.known ?? 0;
+    const { version: limit, isHeld } = rulesLimit?.() ?? NO_RULES_LIMIT;
+    const allowed = rulesVersions === null ? 0 : newestUpTo(rulesVersions, limit);
     return {
       ...this.#code,
       rulesVersion: this.#rulesVersion,
       timers: rows && { ...rows.timers(), kept: rows.administration?.keptTimers() ?? 0 },
       indexes: rows?.administration?.indexes() ?? [],
       calls: callMetrics.totals(),
-      knownRulesVersion: rulesVersions?.known ?? 0,
+      knownRulesVersion: known,
+      allowedRulesVersion: allowed < known ? allowed : 0,
+      awaitsRollout: isHeld && allowed > this.#rulesVersion,
       clockSkewMs: this.exchange.clockSkewMs,
       writeDifferences: this.exchange.writeDifferences(),
     };

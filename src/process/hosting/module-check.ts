@@ -1,4 +1,5 @@
 import { MemoryStateStore } from "../../state-machine/memory-state-store.ts";
+import type { VersionRange } from "../../state-machine/types.ts";
 import { importStateMachine, type StateMachineModule } from "./state-machine-module.ts";
 
 /**
@@ -12,6 +13,8 @@ export async function checkModule(
   { creates }: { readonly creates: boolean },
 ): Promise<{
   readonly rulesVersion: number | null;
+  /** These are missing unless the module is beyond its first version. */
+  readonly ranges?: readonly VersionRange[];
   readonly indexes: readonly string[];
   readonly resolvesIndexes?: boolean;
 }> {
@@ -20,9 +23,14 @@ export async function checkModule(
     return { rulesVersion: null, indexes: [] };
   }
   const machine = await create({ store: new MemoryStateStore() });
-  const rulesVersion = machine.rulesVersions?.known ?? null;
+  const { known: rulesVersion = null, ranges } = machine.rulesVersions ?? {};
   await machine.close();
   const { declaredIndexes: indexes = [], resolvesIndexes } =
     machine.rowInspection?.administration ?? {};
-  return { rulesVersion, indexes, ...(resolvesIndexes === true && { resolvesIndexes }) };
+  return {
+    rulesVersion,
+    ...(ranges !== undefined && rulesVersion !== 1 && { ranges }),
+    indexes,
+    ...(resolvesIndexes === true && { resolvesIndexes }),
+  };
 }

@@ -8,6 +8,7 @@ import { errorText } from "../../utils/thrown.ts";
 import { AccessCarrier, accessFileIn } from "./carried-access.ts";
 import { type IdentityStep, whyNotStartRestored } from "./identity-checks.ts";
 import { readRestoredMachine, type RestoredMachine } from "./restored-machine.ts";
+import type { FoundingRows, OwnerLimits } from "./restored-rules.ts";
 
 type Initial = IdentityAssignment["initial"];
 
@@ -35,6 +36,8 @@ export interface RestoreCheck {
     restored: RestoredMachine | null,
     volume: { readonly store: StateStore; readonly dataDir: string; readonly signal: AbortSignal },
   ): Promise<string | null>;
+  /** Returns what must change in the restored rows, which end at `index`, as the cluster begins. */
+  foundingRows?(store: StateStore, index: number, limits: OwnerLimits): Promise<FoundingRows>;
 }
 
 /**
@@ -117,7 +120,11 @@ export class RestoredStart {
    *
    * @throws RpcError FAILED_PRECONDITION if the volume was restored and must not be used this way.
    */
-  begin({ name, initial }: Beginning, floor: AuthMode): Initial {
+  async begin(
+    { name, initial }: Beginning,
+    floor: AuthMode,
+    limits: OwnerLimits,
+  ): Promise<Initial> {
     const isFilled = this.#storage.isFilled?.() === true;
     const voters = initial?.metadata.confState.voters.length ?? 0;
     const facts = { misfit: this.#refusal, isShared: this.#restored !== null && voters > 1 };
@@ -133,7 +140,10 @@ export class RestoredStart {
       return initial;
     }
     const { index } = this.#restored;
+    const store = { view: () => this.#storage.stateView() };
+    const rows = await this.#kind.foundingRows?.(store, index, limits);
     return {
+      ...(rows === undefined ? {} : { rows }),
       metadata: { ...initial.metadata, index },
       memberBook: { ...initial.memberBook, configurationIndex: index },
     };

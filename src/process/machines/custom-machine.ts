@@ -12,6 +12,7 @@ import { codeHashOf } from "../hosting/code-hash.ts";
 import { guardStateStore } from "../hosting/guarded-state-store.ts";
 import { createBackupSource } from "../hosting/machine-backups.ts";
 import { createObserver } from "../hosting/machine-observer.ts";
+import { announcedVersion } from "../hosting/rules-choice.ts";
 import { importStateMachine } from "../hosting/state-machine-module.ts";
 import {
   createCustomMachine,
@@ -22,6 +23,7 @@ import {
 import { TrialQueue } from "../hosting/trial-queue.ts";
 import { raiseIndex } from "../identity/index-raise.ts";
 import { installOwnStore, whyOwnStoreUnfit } from "../identity/own-store.ts";
+import { switchRestored } from "../identity/restored-rules.ts";
 import { StoredAuthMode } from "../identity/stored-auth-mode.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 import {
@@ -63,6 +65,8 @@ export function customKind(choice: CustomChoice): MachineKind {
             whyOwnStoreUnfit(machine, { dataDir, restored, signal }),
           );
     },
+    foundingRows: (store, index, limits) =>
+      withTrialMachine(choice, store, (machine) => switchRestored(machine, index, limits)),
     create: (options, dependencies) => create({ ...options, choice }, dependencies),
     snapshot: ({ store, header, signal }, save) =>
       withTrialMachine(choice, store, async (machine) => {
@@ -110,6 +114,7 @@ async function create(
   }
   const stateMachine = hasSessions ? new SessionStateMachine({}, { store, inner, metrics }) : inner;
   const rulesVersions = inner.rulesVersions ?? null;
+  rulesVersions?.check?.();
   const rows = hasSessions && rulesVersions !== null ? (inner.rowInspection ?? null) : null;
   isServing = true;
   const guards = {
@@ -142,7 +147,9 @@ async function start(
       rows,
       rules: rulesVersions,
       formatUsed: () => formatUsedBy(storage),
+      ...(rulesVersions && { announced: announcedVersion(rulesVersions, options) }),
       knownBy: (nodeId) => transport.rulesVersionOf(nodeId),
+      rulesLimit: parts.rulesLimit,
       wallMs: () => observer.exchange.wallMs(),
       queryWatch: parts.applyWatch?.queries,
       clock,

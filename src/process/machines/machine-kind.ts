@@ -18,6 +18,7 @@ import type { Logger } from "../../utils/logger.ts";
 import type { NodeHolds } from "../holds/node-holds.ts";
 import type { MachineCallMetrics } from "../hosting/call-metrics.ts";
 import type { MachineObserver } from "../hosting/machine-observer.ts";
+import type { RulesLimit } from "../hosting/rules-choice.ts";
 import type { RaisedNumber } from "../identity/recover-storage.ts";
 import type { RestoreCheck } from "../identity/restored-start.ts";
 import type { CheckedMachine } from "../integrity/integrity.ts";
@@ -83,6 +84,7 @@ export interface MachineDependencies {
   /** How much history of the key-value store is kept. */
   readonly historyBounds: () => HistoryBounds;
   readonly holdPolicy: () => HoldPolicy;
+  readonly rulesLimit?: (() => RulesLimit) | undefined;
   /** Returns true while the member waits for the operator to admit its clients. */
   readonly areClientsBarred?: () => boolean;
   /** The `authorization` header for calls to peers. */

@@ -28,6 +28,11 @@ export interface MemberOptions {
   /** The id that distinguishes this cluster from others. The default is `raftcluster`. */
   readonly clusterId?: string;
   /**
+   * The highest version of the state machine that the cluster may switch to, so that the earlier
+   * build can still return. By default, there is no limit.
+   */
+  readonly maxRulesVersion?: number | undefined;
+  /**
    * Any options of `raft-node` by name, such as `admin-token-file`, `tls-dir`, `listen-client` or
    * `tick-ms`. Unlike in `raft-node`, the ports for clients, metrics and administration default to
    * free ports on 127.0.0.1, and the memory limit to 256 MiB.
@@ -53,7 +58,7 @@ export interface CheckedMemberOptions {
  * @throws ConfigurationError that lists all problems.
  */
 export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions {
-  const { folder, address, stateMachine, nodeOptions = {} } = options;
+  const { folder, address, stateMachine, maxRulesVersion, nodeOptions = {} } = options;
   const peers = [...new Set(options.peers)].filter((peer) => peer !== address);
   const hasToken = "admin-token-file" in nodeOptions;
   const problems = [address, ...peers].flatMap((one) => {
@@ -74,6 +79,7 @@ export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions
       "admin-token-file": "none",
       "memory-limit-mb": MEMORY_LIMIT_MIB_DEFAULT,
       ...nodeOptions,
+      ...(maxRulesVersion === undefined ? {} : { "max-rules-version": maxRulesVersion }),
       "data-dir": folder,
       "advertise-peer-address": address,
     }).map(([name, value]) => `--${name}=${value}`),

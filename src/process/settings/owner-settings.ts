@@ -2,6 +2,7 @@ import type { MemberSettings, SettingEffects } from "../../api/member-settings.t
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { HistorySetting } from "../chores/history-setting.ts";
+import type { RulesLimit } from "../hosting/rules-choice.ts";
 import { FormatLimit } from "./format-limit.ts";
 import type { NodeProcessOptions } from "../options.ts";
 import { StoredMetricsKey } from "./stored-metrics-key.ts";
@@ -17,10 +18,18 @@ export class OwnerSettings {
   readonly metricsKey: StoredMetricsKey;
   scaleCommand: string | null = null;
   suspendedTenants: readonly string[] = [];
+  readonly #maxRulesVersion: number;
+  #givenRulesLimit: MemberSettings["rulesLimit"] = null;
 
   readonly effects: Pick<
     SettingEffects,
-    "scaleCommand" | "history" | "holdPolicy" | "formatLimit" | "metricsKey" | "suspendedTenants"
+    | "scaleCommand"
+    | "history"
+    | "holdPolicy"
+    | "formatLimit"
+    | "rulesLimit"
+    | "metricsKey"
+    | "suspendedTenants"
   > = {
     scaleCommand: (command) => {
       this.scaleCommand = command;
@@ -30,6 +39,9 @@ export class OwnerSettings {
       this.history.holdPolicy = policy;
     },
     formatLimit: (version) => this.formatLimit.set(version),
+    rulesLimit: (limit) => {
+      this.#givenRulesLimit = limit;
+    },
     metricsKey: (key) => this.metricsKey.set(key),
     suspendedTenants: (prefixes) => {
       this.suspendedTenants = prefixes;
@@ -47,9 +59,19 @@ export class OwnerSettings {
     const maxLagSeconds = options.readerLagSecondsMax;
     this.history = new HistorySetting(options.history, { ...dependencies, maxLagSeconds });
     this.formatLimit = new FormatLimit(options, dependencies);
+    this.#maxRulesVersion = options.maxRulesVersion;
     this.stored = new StoredSettings(options, dependencies);
     this.revocations = new StoredRevocations(options, dependencies);
     this.metricsKey = new StoredMetricsKey(options, dependencies);
+  }
+
+  /**
+   * A member that has an operator allows no switch from its start until that operator has called,
+   * because it may be a canary. So this limit needs no file, which an earlier release would lack.
+   */
+  get rulesLimit(): RulesLimit {
+    const { version = 0, isHeld = this.scaleCommand !== null } = this.#givenRulesLimit ?? {};
+    return { version: Math.min(version || Infinity, this.#maxRulesVersion || Infinity), isHeld };
   }
 
   /** The stored settings, which a member applies before it opens its ports. */

@@ -25,6 +25,8 @@ type Stored = Omit<
   // The IP addresses of pods are only true for the moment. With stored ones, a copy of the volume
   // in another Kubernetes cluster would connect to the original members.
   | "peerPlaces"
+  // A member that has started waits for the present value.
+  | "rulesLimit"
 >;
 
 const NO_SETTINGS = settingsFrom({});

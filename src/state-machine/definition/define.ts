@@ -6,7 +6,7 @@ import { INDEXES, RESOLVES_INDEXES, UNLISTED } from "../rows/index-spec.ts";
 import { encodeJson } from "../rows/json.ts";
 import { findLostValue } from "../rows/lost-values.ts";
 import { builtInTypeOf, messageOf, ruleError, withoutHugeMessage } from "../rows/row-refusal.ts";
-import type { ReadableRows, TrialOption } from "../rows/types.ts";
+import type { ReadableRows, StampedRowRules, TrialOption } from "../rows/types.ts";
 import { checkReturned } from "../rows/value-encoder.ts";
 import { declaredIndexes, type ListedTable, unlistedIndexes } from "./table.ts";
 import { typedTimers } from "./timer.ts";
@@ -60,6 +60,10 @@ export function defineStateMachine<
   readonly tables?: readonly ListedTable[];
   /** Raise this number, 1 by default, whenever a command or a timer gets a new effect. */
   readonly version?: number;
+  /** The unchanged definition of the last release, which applies all commands until the switch. */
+  readonly previous?: StampedRowRules | undefined;
+  /** The oldest version whose behaviour this code keeps itself, by branching on `context.version`. */
+  readonly oldestVersion?: number | undefined;
   /** What one command may write: 4 MiB by default, up to 64 MiB. A change needs a new version. */
   readonly commandBytesMax?: number;
   /** Tries each command before it enters the log, so that an endless one fails only its call. */
@@ -68,6 +72,7 @@ export function defineStateMachine<
   readonly freeingSpace?: readonly (NoInfer<keyof C & string> | Timer<never>)[];
 }): StateMachineDefinition<C, Q> {
   const { version = 1, freeingSpace = [], commandBytesMax, trialRuns } = definition;
+  const { previous, oldestVersion, tables = [] } = definition;
   const timerList: readonly Timer<never>[] = definition.timers ?? [];
   const commands = functionsOf("commands", definition.commands);
   const queries = functionsOf("queries", definition.queries);
@@ -87,9 +92,13 @@ export function defineStateMachine<
   if (timers.size < timerList.length) {
     throw new TypeError("two of the timers have the same name");
   }
-  const indexes = declaredIndexes(definition.tables ?? []);
-  return {
+  const indexes = declaredIndexes(tables);
+  // With these, a definition has all of its parts, so a later release can spread it into its own.
+  const parts = { tables, freeingSpace };
+  const defined: StateMachineDefinition<C, Q> = {
+    ...parts,
     version,
+    ...(previous === undefined ? {} : { previous }),
     ...(indexes.length === 0 ? {} : { [INDEXES]: indexes, [RESOLVES_INDEXES]: true }),
     ...(unlistedIndexes().length === 0 ? {} : { [UNLISTED]: unlistedIndexes }),
     ...(commandBytesMax === undefined ? {} : { commandBytesMax }),
@@ -128,6 +137,8 @@ export function defineStateMachine<
       ),
     idempotencyKeyOf: (call) => fieldOf(call, "idempotencyKey") ?? undefined,
   };
+  // A release that spreads this one must not inherit its claim to keep the earlier behaviour.
+  return Object.defineProperty(defined, "oldestVersion", { value: oldestVersion });
 }
 
 /** The rows of every release yield generators, but an application may implement their interface. */
@@ -156,8 +167,8 @@ export function validated<Input, Output, Result, Given extends ReadContext = Con
 }
 
 /**
- * Marks a command that was added in `version`. Until all members know that version, it is refused,
- * just as members with the older code refuse it. Otherwise their rows would differ.
+ * Marks a command that was added in `version`, in a definition with `oldestVersion`. Until that
+ * version is in force, the command is refused, just as members with the older code refuse it.
  */
 export function since<Input, Result>(
   version: number,

@@ -32,8 +32,9 @@ import { KeptResults, type KeyedCommand, keyedCommand } from "./kept-results.ts"
 import { withLastingGlobals } from "./lasting-globals.ts";
 import { emptyLedger, encodeLedger, type Ledger, LEDGER_KEY } from "./ledger.ts";
 import { waitsForIndex } from "./refusal-cause.ts";
+import { neededRelease, releaseAt, versionOf } from "./releases.ts";
 import { decodeRowEntry, type RowEntry } from "./row-entry.ts";
-import { checkVersion, encodeVersion, readVersion, VERSION_KEY } from "./row-layout.ts";
+import { encodeVersion, readVersion, VERSION_KEY } from "./row-layout.ts";
 import { isOutOfResources, refusalOf } from "./row-refusal.ts";
 import { withoutStrayPromises } from "./stray-promises.ts";
 import { checkTimerName, DraftTimers, type Timer } from "./timer-rows.ts";
@@ -71,6 +72,7 @@ export interface BatchEffects {
 }
 
 export interface RowBatchDependencies {
+  /** The newest release, which may carry earlier ones. */
   readonly rules: StampedRowRules;
   /** The newest version of the rules that this member knows. */
   readonly known: number;
@@ -145,9 +147,9 @@ export class RowBatch implements Disposable {
       raw: draft,
       rows: draft,
       fail: (error) => draft.fail(error),
-      // The indexes of the module's own version are those that are stored.
+      // The indexes of a release's own version are those that are stored.
       changed: () =>
-        this.#readsStoredIndexes && this.#version < dependencies.known ? "ready" : "missing",
+        this.#readsStoredIndexes && this.#version < versionOf(this.#release) ? "ready" : "missing",
     });
     this.#books = ledger && this.#openBooks({ ...ledger });
     this.#version = state.version ?? readVersion(view);
@@ -166,6 +168,15 @@ export class RowBatch implements Disposable {
 
   get #mode(): CheckMode {
     return this.#checks.mode;
+  }
+
+  /**
+   * The code of the version in force. A member that lacks it has stopped at its start, at a switch
+   * or at a snapshot, unless its cluster has had neither rows nor a first switch.
+   */
+  get #release(): StampedRowRules {
+    const { rules } = this.#dependencies;
+    return releaseAt(rules, this.#version) ?? rules;
   }
 
   apply({ data, index, term, stamp }: Command): CommandResult {
@@ -292,7 +303,7 @@ export class RowBatch implements Disposable {
   #encodeResult(answer: unknown, name: string): Buffer {
     const draft = this.#draft;
     // Until the switch, a definition refuses these values itself.
-    const isRefused = this.#dependencies.rules.needsStamps === true && this.#checks.coversResult;
+    const isRefused = this.#release.needsStamps === true && this.#checks.coversResult;
     const place = { kind: "result", name } as const;
     return this.#encodeWith(answer, place, {
       lost: isRefused ? "refuse" : "ignore",
@@ -316,11 +327,10 @@ export class RowBatch implements Disposable {
     { version, terms }: RowEntry & { readonly kind: "switch" },
     { isFirst }: { readonly isFirst: boolean },
   ): CommandResult {
-    const { rules, known } = this.#dependencies;
     if (terms !== undefined && this.#mode === "off") {
       return INVALID;
     }
-    checkVersion(version, known);
+    const release = neededRelease(this.#dependencies.rules, Math.max(version, this.#version));
     const isRaised = version > this.#version;
     if (isRaised) {
       this.#version = version;
@@ -336,8 +346,8 @@ export class RowBatch implements Disposable {
         this.#changeIndexes(() => this.#indexes.switchTo(terms.indexes));
       }
     }
-    if (this.#version === known) {
-      checkIndexes(this.#indexes.catalog, { declared: indexesOf(rules), version: known });
+    if (this.#version === versionOf(release)) {
+      checkIndexes(this.#indexes.catalog, { declared: indexesOf(release), version: this.#version });
     }
     return { kind: "applied", result: encodeVersion(version) };
   }
@@ -350,8 +360,8 @@ export class RowBatch implements Disposable {
 
   /** Applies a client's command, unless its idempotency key is known. */
   #applyOnce(command: unknown, origin: Omit<Origin, "timer">): CommandResult {
-    const { rules, logger } = this.#dependencies;
-    const books = this.#books;
+    const { logger } = this.#dependencies;
+    const [rules, books] = [this.#release, this.#books];
     let keyed: KeyedCommand | null = null;
     const keyOf = (): unknown => rules.idempotencyKeyOf?.(command, { version: this.#version });
     try {
@@ -504,8 +514,8 @@ export class RowBatch implements Disposable {
   }
 
   #call(command: unknown, { index, caller, timer, data }: Origin, log: Log): Buffer {
-    const { rules, logger, missing } = this.#dependencies;
-    const books = this.#books;
+    const { logger, missing } = this.#dependencies;
+    const [rules, books] = [this.#release, this.#books];
     this.#readBytes = 0;
     const objection = data && objectionToInput(data);
     if (objection !== null) {

@@ -2,7 +2,6 @@ import { Buffer } from "node:buffer";
 import type { KeyValueView } from "../../model/key-value.ts";
 import { writeUint64 } from "../../utils/bytes.ts";
 import { asBuffer, compareBytes } from "../bytes.ts";
-import { StateMachineError } from "../errors.ts";
 import type { RowBounds } from "./types.ts";
 
 /**
@@ -124,16 +123,6 @@ export function readVersion(view: Pick<KeyValueView, "get">): number {
 
 export function encodeVersion(version: number): Buffer {
   return Buffer.from(String(version));
-}
-
-/** @throws StateMachineError NEWER_FORMAT, which stops the node. */
-export function checkVersion(found: number, supported: number): void {
-  if (found > supported) {
-    throw new StateMachineError(
-      `the cluster uses version ${found} of the state machine's rules, and this member knows up to ${supported}: start it with the module that the other members have`,
-      { code: "NEWER_FORMAT", found, supported },
-    );
-  }
 }
 
 /** Stored keys from `start` up to, but not including, `end`. */

@@ -28,7 +28,7 @@ import type {
 } from "../types.ts";
 import { assert } from "../../utils/assert.ts";
 import { callNamesOf, type ReportDependencies } from "./call-reports.ts";
-import { type CheckMode, COMMAND_BYTES_DEFAULT, COMMAND_BYTES_MAX } from "./checks.ts";
+import { type CheckMode, COMMAND_BYTES_MAX } from "./checks.ts";
 import { type MissingParts, missingParts } from "./command-context.ts";
 import { checkTrialOption, CommandTrials } from "./command-trials.ts";
 import { listFailedTimers } from "./failed-timers.ts";
@@ -48,18 +48,10 @@ import { type QueryMemory, queryMemoryOfHeap } from "./query-memory.ts";
 import { QueryRun, type QueryRunDependencies } from "./query-run.ts";
 import { ReadRanges } from "./read-ranges.ts";
 import { RecentDigests } from "./recent-digests.ts";
+import { checkReleases, neededRelease, rangesOf, termsAt, versionOf } from "./releases.ts";
 import { type BatchEffects, NOT_JSON, RowBatch } from "./row-batch.ts";
 import { decodeRowEntry, encodeSwitch, INDEX_STEP } from "./row-entry.ts";
-import {
-  checkVersion,
-  isOwnKey,
-  keyAfter,
-  keyOfRow,
-  rangeOf,
-  readVersion,
-  RULES_VERSION_FIRST,
-  VERSION_KEY,
-} from "./row-layout.ts";
+import { isOwnKey, keyAfter, keyOfRow, rangeOf, readVersion, VERSION_KEY } from "./row-layout.ts";
 import { withoutStrayPromises } from "./stray-promises.ts";
 import { TimedQueries } from "./timed-queries.ts";
 import { readTimer, TimerSchedule } from "./timer-rows.ts";
@@ -100,18 +92,8 @@ export function rowMachineWith(
     forTrials = rules,
   }: { readonly memory?: QueryMemory | undefined; readonly forTrials?: StampedRowRules },
 ): ReturnType<typeof rowStateMachine> {
-  const { version = RULES_VERSION_FIRST } = rules;
-  if (!Number.isSafeInteger(version) || version < RULES_VERSION_FIRST) {
-    throw new RangeError(
-      `the version of a state machine's rules must be an integer from 1, found ${String(version)}`,
-    );
-  }
-  const { commandBytesMax: bytes = COMMAND_BYTES_DEFAULT } = rules;
-  if (!Number.isInteger(bytes) || bytes < COMMAND_BYTES_DEFAULT || bytes > COMMAND_BYTES_MAX) {
-    throw new RangeError(
-      `commandBytesMax must be an integer from ${COMMAND_BYTES_DEFAULT} to ${COMMAND_BYTES_MAX}, found ${String(bytes)}`,
-    );
-  }
+  checkReleases(rules);
+  const version = versionOf(rules);
   checkTrialOption(rules.trialRuns);
   return (_options, dependencies) =>
     new RowStateMachine({ rules, forTrials, version, memory }, dependencies);
@@ -170,20 +152,23 @@ class RowStateMachine implements StateMachine {
     this.#ofQueries = { rules, values: this.#values, memory, reports, logger: this.#logger };
     this.#appliedIndex = this.#read((view) => {
       checkOwner(view);
-      checkVersion(readVersion(view), version);
       return view.appliedIndex;
     });
     this.#load();
+    // The host checks an earlier version, because it first switches the state of a restored backup.
+    if (this.#read(readVersion) >= version) {
+      this.#checkRelease();
+    }
     this.rowInspection = this.#inspection(options.forTrials);
     const isRefused = this.rowInspection.needsStamps;
     this.#missing = missingParts({ isRefused }, { logger: this.#logger });
     this.rulesVersions = {
       known: version,
       used: () => this.#read(readVersion),
+      ranges: rangesOf(rules),
+      check: () => this.#checkRelease(),
       switchTo: (next, { hasChecks = false } = {}) => {
-        const { commandBytesMax = COMMAND_BYTES_DEFAULT } = rules;
-        const indexes = next === version ? indexesOf(rules) : [];
-        this.#offered = encodeSwitch(next, hasChecks ? { commandBytesMax, indexes } : undefined);
+        this.#offered = encodeSwitch(next, hasChecks ? termsAt(rules, next) : undefined);
         return this.#offered;
       },
     };
@@ -286,12 +271,13 @@ class RowStateMachine implements StateMachine {
 
   async applySnapshot(chunks: AsyncIterable<Uint8Array>, stage: StateStage): Promise<void> {
     const iterator = chunks[Symbol.asyncIterator]();
+    let rows = 0;
     try {
       await stageRowChunks(iterator, {
         format: FORMAT,
         stage,
         rowBytesMax: ROW_BYTES_MAX,
-        checkRow: (row, chunk) => this.#checkReceived(row, chunk),
+        checkRow: (row, chunk) => this.#checkReceived(row, chunk, (rows += 1) === 1),
       });
       if ((await iterator.next()).done !== true) {
         throw corruptSnapshot(0, "there are chunks after the last one");
@@ -305,6 +291,7 @@ class RowStateMachine implements StateMachine {
   installed(index: LogIndex): void {
     this.#appliedIndex = index;
     this.#load();
+    this.#checkRelease();
     this.#live.allChanged();
   }
 
@@ -316,9 +303,17 @@ class RowStateMachine implements StateMachine {
     this.#digests.reset(this.#latestDigest());
     this.#schedule.reset();
     this.#takeCatalog(this.#read(readCatalog));
-    // A cluster that has not begun gets its indexes with its first entry.
-    if (this.#read(readVersion) === this.#known && !this.#isEmpty()) {
-      checkIndexes(this.#catalog, { declared: indexesOf(this.#rules), version: this.#known });
+  }
+
+  #checkRelease(): void {
+    // A cluster that has not begun gets its version and its indexes with its first entry.
+    if (this.#isEmpty()) {
+      return;
+    }
+    const version = this.#read(readVersion);
+    const release = neededRelease(this.#rules, version);
+    if (version === versionOf(release)) {
+      checkIndexes(this.#catalog, { declared: indexesOf(release), version });
     }
   }
 
@@ -461,12 +456,14 @@ class RowStateMachine implements StateMachine {
     });
   }
 
-  #checkReceived({ key, value }: KeyValue, chunk: number): void {
+  /** The row of the version has the lowest key, and a snapshot of the first version lacks it. */
+  #checkReceived({ key, value }: KeyValue, chunk: number, isFirst: boolean): void {
     if (!isOwnKey(key)) {
       throw corruptSnapshot(chunk, "it contains a row of another state machine");
     }
-    if (Buffer.compare(key, VERSION_KEY) === 0) {
-      checkVersion(readVersion({ get: () => value }), this.#known);
+    if (isFirst) {
+      const row = Buffer.compare(key, VERSION_KEY) === 0 ? value : null;
+      neededRelease(this.#rules, readVersion({ get: () => row }));
     }
   }
 

@@ -113,11 +113,20 @@ export interface RowRules {
   /** Answers a read. It must not take long, because the node does nothing else meanwhile. */
   query(request: unknown, rows: ReadableRows): unknown;
   /**
-   * The newest version of your state machine's behaviour that this code implements; default 1.
-   * Increase it when a command gets a new meaning, and choose the meaning by `context.version`. The
-   * cluster switches `context.version` to the new version once every member knows it.
+   * The version of your state machine's behaviour; default 1. Raise it whenever a command gets a new
+   * effect. The cluster switches to it at one log entry, once every member has this code.
    */
   readonly version?: number;
+  /**
+   * The unchanged code of the last release, which applies all commands until the switch. It may have
+   * its own `previous`.
+   */
+  readonly previous?: StampedRowRules | undefined;
+  /**
+   * Declares that this code itself keeps the behaviour of every version from this one on, by
+   * branching on `context.version`.
+   */
+  readonly oldestVersion?: number | undefined;
   /**
    * The most bytes that one command may write, from the default of 4 MiB up to 64 MiB. A change
    * takes effect with the next `version`, and all members need the memory for it.

@@ -131,7 +131,7 @@ describe("a local cluster in the background", () => {
       const second = join(raftctl.root, "counter-2.mjs");
       await writeFile(
         second,
-        `export * from ${JSON.stringify(COUNTER)};\nexport const version = 2;\n`,
+        `export * from ${JSON.stringify(COUNTER)};\nexport const version = 2, oldestVersion = 1;\n`,
       );
 
       const rolled = await raftctl.run("local", "up", "it", "--state-machine", second, ...DETACHED);

@@ -1,4 +1,4 @@
-import { writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
@@ -31,7 +31,7 @@ async function start(source: string, exported = "*") {
 }
 
 function rules(version: number): string {
-  return `export const version = ${version}, query = () => ${version};
+  return `export const version = ${version}, oldestVersion = 1, query = () => ${version};
     export const apply = (_command, _rows, context) => context.version;`;
 }
 
@@ -49,6 +49,7 @@ describe("local up for a running cluster with a custom state machine", () => {
     for (const [source, reason] of [
       ["export const apply = (;", "cannot load the state machine"],
       ["process.exit(0);", "it ended the process with code 0"],
+      [rules(3).replace("oldestVersion = 1,", ""), 'add the definition of version 2 as "previous"'],
       [rules(1), "has version 1 of the rules, but it already uses version 2"],
     ] as const) {
       await build(source);
@@ -61,13 +62,34 @@ describe("local up for a running cluster with a custom state machine", () => {
     expect(await pids()).toEqual(running);
   });
 
+  fullOnly?.it("lets the old module return until spec.maxRulesVersion is removed", async () => {
+    const { raftctl, build, up } = await start(rules(1));
+    const manifest = await readFile(raftctl.manifest, "utf8");
+    const apply = async (fields: string): Promise<void> => {
+      await writeFile(raftctl.manifest, manifest.replace(/^spec:\n/m, `spec:\n${fields}`));
+      await raftctl.succeed("local", "up", "-f", raftctl.manifest, ...DETACHED);
+    };
+    await apply("  maxRulesVersion: 1\n");
+
+    for (const version of [2, 1, 2]) {
+      await build(rules(version));
+      expect(await up()).toMatchObject({ code: 0 });
+      expect((await raftctl.run("query")).stdout).toBe(`${version}\n`);
+      expect((await raftctl.run("propose", "0")).stdout).toBe("1\n");
+    }
+    expect((await raftctl.run("status")).stdout).toContain("maxRulesVersion holds the switch back");
+
+    await apply("");
+    expect((await raftctl.run("propose", "0")).stdout).toBe("2\n");
+  });
+
   it("refuses a forgotten table, fails with an index, and names one that is removed", async () => {
     const module = (version: number, indexes: string, tables: string): string => `
       import { defineStateMachine, defineTable } from ${JSON.stringify(DEFINE)};
       const users = defineTable("users")${indexes};
       const add = (email, { rows, index }) => users.put(rows, index, { email });
       export default defineStateMachine({
-        version: ${version}, tables: [${tables}], commands: { add }, queries: {},
+        version: ${version}, oldestVersion: 1, tables: [${tables}], commands: { add }, queries: {},
       });`;
     const unique = '.indexed({ byEmail: { on: ["email"], unique: true } })';
     const { raftctl, build, up } = await start(module(1, "", ""), "{ default }");
@@ -94,7 +116,7 @@ describe("local up for a running cluster with a custom state machine", () => {
       const { [Symbol.for("raftcluster.resolvesIndexes")]: _, ...old } = defineStateMachine({
         version: ${version}, tables: [users], commands: {}, queries: {},
       });
-      export default old;`;
+      export default { ...old, oldestVersion: 1 };`;
     const { raftctl, build, up, pids } = await start(module(1, "email"), "{ default }");
     const running = await pids();
     await build(module(2, "name"));

@@ -27,6 +27,7 @@ const users = defineTable("users").indexed(${indexes});
 const greet = defineTimer("greet", (input, { rows }) => rows.put("greeted", rows.get("text").length));
 export default defineStateMachine({
   version: ${version},
+  oldestVersion: 1,
   tables: [users],
   timers: [greet],
   commands: {

@@ -15,7 +15,7 @@ import { startCluster } from "../../support/test-members.ts";
 const YEAR_MS = 365 * 86_400_000;
 const LIMITS = { deadlineMs: WAIT_MAX_MS, signal: new AbortController().signal };
 const MODULE = `
-export { version } from "./version.mjs";
+export * from "./version.mjs";
 export function apply({ put = [], odd, timers = {}, fail }, rows, context) {
   if (fail) throw new Error("as planned");
   for (const [key, value] of put) rows.put(key, value);
@@ -137,7 +137,7 @@ describe("a custom state machine", () => {
     await expect(stranger).rejects.toMatchObject({ code: "UNAUTHENTICATED" });
 
     await scene.restart(2, "export const version = 1; // A change in an imported file.");
-    await scene.restart(3, "export const version = 2;");
+    await scene.restart(3, "export const version = 2, oldestVersion = 1;");
     // A member that has just started listens before it can report its state machine.
     await eventually(async () => {
       const { stateMachine } = JSON.parse((await scene.status("--json")).stdout);

@@ -12,7 +12,7 @@ const sample = async (name: string): Promise<RowRules> =>
     new URL(`../../suites/package/programs/released/job-queue/${name}`, import.meta.url).href
   );
 const FIRST = await sample("queue.js");
-const SECOND = await sample("queue-2.js");
+const SECOND = { ...(await sample("queue-2.js")), oldestVersion: 1 };
 
 let folder = "";
 let peers: readonly string[] = [];

@@ -70,6 +70,7 @@ function moduleOf(version: number) {
   const indexOf = (name: string): Index<Row, { reverse: boolean }> => Reflect.get(table, name);
   return defineStateMachine({
     version,
+    oldestVersion: 1,
     tables: [table],
     timers: [later],
     commands: {

@@ -46,6 +46,7 @@ export const REFUSED: readonly RefusedCase[] = [
     spec: { rollout: { canarySeconds: 3601 } },
     says: "spec.rollout.canarySeconds",
   },
+  { what: "no version of the rules", spec: { maxRulesVersion: 0 }, says: "spec.maxRulesVersion" },
   { what: "a name with a dot", name: "a.b", spec: {}, says: "metadata.name must start with a" },
   {
     what: "a reserved variable of auxiliary pods",

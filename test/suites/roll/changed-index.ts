@@ -19,6 +19,7 @@ const { defineStateMachine, defineTable } = await import(new URL("../define/inde
 const jobs = defineTable("jobs").indexed({ byTopic: { on: ${JSON.stringify(on)} } });
 export default defineStateMachine({
   version: ${version},
+  oldestVersion: 1,
   trialRuns: true,
   tables: [jobs],
   commands: {

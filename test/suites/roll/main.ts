@@ -16,6 +16,7 @@ import { changeIndexAfterUpgrade } from "./changed-index.ts";
 import { restoreOldBackups } from "./old-backups.ts";
 import { restoreOldCounter } from "./counter-backup.ts";
 import { counterLoad, keyLoad } from "./loads.ts";
+import { restoreEarlierVersion } from "./earlier-version.ts";
 import { openOldVolumes } from "./old-volumes.ts";
 import { keepPastRevisions } from "./past-revisions.ts";
 import { RELEASES, type Release, releasedBuild, SUPPORTED_RELEASE } from "./released-build.ts";
@@ -86,6 +87,7 @@ async function tryRelease(
   const programs = { released: `${releasedFolder}/${PROGRAM}`, present: PRESENT };
   if (release.formatVersionMax >= FORMAT_VERSION_CHECKS) {
     await changeIndexAfterUpgrade({ release, programs }, report);
+    await restoreEarlierVersion(programs.released, report);
   }
   await keepPastRevisions({ release, programs }, report);
   await restoreOldBackups({ release, programs }, report);

@@ -125,6 +125,7 @@ function definitionOf({ defineStateMachine, defineTable, defineTimer }: Modules)
   const late = defineTimer<unknown>("late", send);
   return defineStateMachine({
     version: 2,
+    oldestVersion: 1,
     timers: [bell, late],
     queries: {},
     commands: {

@@ -52,7 +52,7 @@ const FUNCTIONS = {
   },
 };
 const moduleOf = (version: number, tables = [users]) =>
-  defineStateMachine({ ...FUNCTIONS, version, tables });
+  defineStateMachine({ ...FUNCTIONS, version, oldestVersion: 1, tables });
 
 async function started(all: Record<string, User> = {}, tables = [users]): Promise<RowsDriver> {
   const driver = await new RowsDriver(moduleOf(1, tables)).checkedAt(T0).switchTo(1);
@@ -165,7 +165,13 @@ describe("an index", () => {
       });
     const commands = { ...FUNCTIONS.commands, wide };
     const previous = defineStateMachine({ ...FUNCTIONS, commands });
-    const next = defineStateMachine({ ...FUNCTIONS, commands, version: 2, tables: [users] });
+    const next = defineStateMachine({
+      ...FUNCTIONS,
+      commands,
+      version: 2,
+      previous,
+      tables: [users],
+    });
     const cluster = createTestCluster(next, { previous });
     await cluster.client.wide();
     using parse = vi.spyOn(JSON, "parse");
@@ -292,6 +298,7 @@ describe("an index that the next version changes under the same name", () => {
   const moduleWith = (version: number, table: typeof users) =>
     defineStateMachine({
       version,
+      oldestVersion: 1,
       tables: [table],
       commands: {
         put: (all: Record<string, User>, context) => FUNCTIONS.commands.put(all, context),

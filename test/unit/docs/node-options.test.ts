@@ -20,6 +20,7 @@ const FIELDS: Readonly<Record<string, string>> = {
   "heartbeat-ticks": "raft.heartbeatTicks",
   "log-level": "logLevel",
   "max-format-version": "maxFormatVersion",
+  "max-rules-version": "maxRulesVersion",
   "memory-limit-mb": "resources.limits",
   "disk-limit-mb": "storage.size",
   "connections-max": "connectionsMax",

@@ -1,8 +1,16 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { defineStateMachine, defineTable, since } from "../../../src/index.ts";
+import { defineStateMachine, defineTable } from "../../../src/index.ts";
 import { createTestCluster } from "../../../src/testing/index.ts";
 import { readBlocks } from "../../support/manual.ts";
+
+const previous = defineStateMachine({
+  commands: {
+    take: ({ lock, name }: { lock: string; name: string }, { rows }) =>
+      rows.put(`holders/${lock}`, name),
+  },
+  queries: {},
+});
 
 // Version 1 stored only the name of a lock's holder.
 type Holder = { name: string; takenAt: number | null };
@@ -12,19 +20,20 @@ const toHolder = (row: string | Holder): Holder =>
 
 const locks = defineStateMachine({
   version: 2,
+  previous,
   commands: {
-    take({ lock, name }: { lock: string; name: string }, { rows, now, version }) {
-      holders.put(rows, lock, version < 2 ? name : { name, takenAt: now });
+    take({ lock, name }: { lock: string; name: string }, { rows, now }) {
+      holders.put(rows, lock, { name, takenAt: now });
     },
     // Returns the key at which the next call continues, or null at the end.
-    convert: since(2, (start: string, { rows }) => {
+    convert(start: string, { rows }) {
       let count = 0;
       for (const [lock, row] of holders.entries(rows, { start })) {
         if (++count > 1000) return lock;
         holders.put(rows, lock, toHolder(row));
       }
       return null;
-    }),
+    },
   },
   queries: {
     holder: (lock: string, { rows }) => {
@@ -39,7 +48,7 @@ describe("the manual's example of changing the shape of rows", () => {
     const { text } = readBlocks("docs/extending/state-machines.md").find(
       ({ heading }) => heading === "Changing the shape of rows",
     )!;
-    const module = text.replace(/^import .*\n/, "").replace("export default", "const locks =");
+    const module = text.replace(/^import .*\n/gm, "").replace("export default", "const locks =");
 
     expect(readFileSync(import.meta.filename, "utf8")).toContain(module);
   });

@@ -143,6 +143,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
   paused: false,
   suspend: false,
   maxFormatVersion: 17,
+  maxRulesVersion: 2,
   backup: {
     schedule: "0 3 * * *",
     timeZone: "UTC",

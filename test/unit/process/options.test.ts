@@ -96,6 +96,7 @@ const WRONG: Readonly<Record<string, readonly [string, string][]>> = {
   "check-bytes-per-second": [["1000", "from 1048576"]],
   "new-formats-after-seconds": [["-1", "from 0"]],
   "max-format-version": [["0.5.0", "0 or an integer from 1"]],
+  "max-rules-version": [["v2", "0 or an integer from 1"]],
   "compaction-max-reader-lag-seconds": [["59", "0 or an integer from 60"]],
   "compaction-max-revisions": [["999", "0 or an integer from 1000"]],
 };

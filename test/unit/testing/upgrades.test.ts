@@ -15,6 +15,7 @@ const add = (email: string, { rows, index }: Context): void => plain.put(rows, i
 const previous = defineStateMachine({ commands: { add }, queries: {} });
 const next = defineStateMachine({
   version: 2,
+  oldestVersion: 1,
   tables: [users],
   commands: {
     add(email: string, context) {
@@ -67,7 +68,7 @@ describe("a test cluster with the previous module", () => {
   it("refuses a version that still declares an index, but no longer lists its table", () => {
     const unlisted = plain.indexed({ byEmail: { on: ["email"], unique: true } });
     const queries = { find: (_: void, { rows }: ReadContext) => unlisted.byEmail.first(rows) };
-    const third = defineStateMachine({ version: 3, commands: { add }, queries });
+    const third = defineStateMachine({ version: 3, previous: next, commands: { add }, queries });
 
     expect(() => createTestCluster(third, { previous: next })).toThrow(
       "the index users.byEmail would have no effect",

@@ -44,7 +44,7 @@ function applying(parent: string, names: string): readonly (readonly [string, Lo
  */
 export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ...applying("spec", "replicas terminationGracePeriodSeconds logLevel connectionsMax"),
-  ...applying("spec", "paused suspend options maxFormatVersion"),
+  ...applying("spec", "paused suspend options maxFormatVersion maxRulesVersion"),
   ...applying("spec.storage", "size retentionPolicy.whenDeleted retentionPolicy.whenScaled"),
   ...applying("spec.resources", "limits.memory"),
   ...applying("spec.raft", "tickMs electionTicks heartbeatTicks"),

@@ -5,6 +5,8 @@ import type { StartedModule } from "../../../operator/local-host/local-store.ts"
 import { hashIfReadable, isRollingOutModule } from "../../../operator/local-host/module-rollout.ts";
 import { isRunning } from "../../../operator/local-host/process-identity.ts";
 import { declares, whyIndexesMayDiffer } from "../../../process/hosting/changed-indexes.ts";
+import { describeMissing } from "../../../state-machine/rows/releases.ts";
+import type { VersionRange } from "../../../state-machine/types.ts";
 import { MIB } from "../../../utils/byte-units.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import {
@@ -76,7 +78,7 @@ function overwriteRisk(cluster: LocalCluster, path: string): string {
   return isOverwritten ? "; correct the file soon, because a member that dies loads it" : "";
 }
 
-/** Returns true once all members run the last module, and use its rules and built indexes. */
+/** Returns true once all members run the last module, and use its allowed rules and indexes. */
 export async function isModuleInForce(
   cluster: LocalCluster,
   signal: AbortSignal,
@@ -88,10 +90,12 @@ export async function isModuleInForce(
     return false;
   }
   const machines = await machinesOf(cluster, signal);
-  const knownByAll = Math.min(...machines.map(({ knownRulesVersion }) => knownRulesVersion ?? 0));
+  const allowed = Math.min(
+    ...machines.map((one) => one.allowedRulesVersion ?? one.knownRulesVersion ?? 0),
+  );
   return machines.every(
     ({ rulesVersion, indexes = [] }) =>
-      (rulesVersion ?? 0) >= knownByAll && indexes.every(({ state }) => state !== "building"),
+      (rulesVersion ?? 0) >= allowed && indexes.every(({ state }) => state !== "building"),
   );
 }
 
@@ -133,6 +137,8 @@ async function checkModule(
   let problem = trial.kind === "failed" ? trial.problem : null;
   if (trial.kind === "loaded" && trial.version < inForce) {
     problem = `${path} has version ${trial.version} of the rules, but ${name} already uses version ${inForce}, so its version must be at least ${inForce}`;
+  } else if (trial.kind === "loaded" && lacks(trial.ranges, inForce)) {
+    problem = `${name} uses version ${inForce} of the rules, but ${path} ${describeMissing(trial.ranges, inForce)}`;
   } else if (trial.kind === "loaded" && trial.version === inForce) {
     problem =
       listed(trial.indexes) === listed(stored)
@@ -158,10 +164,17 @@ async function checkModule(
   };
 }
 
+/** A module without ranges runs every earlier version, and no version is known without members. */
+function lacks(ranges: readonly VersionRange[], version: number): boolean {
+  const isRun = ranges.some(({ min, max }) => min <= version && version <= max);
+  return version > 0 && ranges.length > 0 && !isRun;
+}
+
 type Trial =
   | {
       readonly kind: "loaded";
       readonly version: number;
+      readonly ranges: readonly VersionRange[];
       readonly indexes: readonly string[];
       readonly resolvesIndexes: boolean;
     }
@@ -189,7 +202,11 @@ function tryModule(
       } else if (error === null && verdict !== null) {
         const indexes: string[] = JSON.parse(/^its indexes are (.*)$/m.exec(out)?.[1] ?? "[]");
         const resolvesIndexes = !/^it cannot read a changed index/m.test(out);
-        resolve({ kind: "loaded", version: Number(verdict[1] ?? 1), indexes, resolvesIndexes });
+        const ranges: VersionRange[] = JSON.parse(
+          /^its releases are (.*)$/m.exec(out)?.[1] ?? "[]",
+        );
+        const version = Number(verdict[1] ?? 1);
+        resolve({ kind: "loaded", version, ranges, indexes, resolvesIndexes });
       } else {
         const why =
           error?.killed === true

@@ -15,6 +15,10 @@ const UNITS = [
 const HASH_DIGITS = 12;
 const REGION_GAUGE = /^raft_rules_region_info\{time_zone="([^"]+)",locale="([^"]+)"\}$/;
 const DIFFERENCE_GAUGE = /^raft_writes_differ_index\{peer="(\d+)",first="(\w+)"\}$/;
+const HELD_BY = {
+  limit: "maxRulesVersion holds the switch back",
+  rollout: "the switch waits for the operator to complete the rollout",
+} as const;
 
 /** What the members together report about a custom state machine, as `--json` prints it. */
 export interface MachineView {
@@ -22,6 +26,8 @@ export interface MachineView {
   readonly rulesVersion: number | null;
   /** The members whose code knows a version that is not in force yet. */
   readonly newerRules: readonly { readonly podName: string; readonly version: number }[];
+  /** What holds the switch to those versions back. It is missing if only other members do. */
+  readonly heldBy?: "limit" | "rollout";
   /** It is null unless the state machine keeps its state in rows. */
   readonly timers: NodeMachine["timers"];
   readonly indexes: readonly MachineIndex[];
@@ -52,8 +58,15 @@ export function machineView(view: { readonly members: readonly Member[] }): Mach
   }
   const { rulesVersion, timers, indexes = [] } = newest.machine;
   const kept = timers?.kept ?? 0;
+  const isLimited = ({ machine }: Reporting): boolean =>
+    machine.allowedRulesVersion !== undefined &&
+    (machine.knownRulesVersion ?? 0) > (rulesVersion ?? 0);
+  const heldBy = reporting.some(({ machine }) => machine.awaitsRollout)
+    ? "rollout"
+    : reporting.some(isLimited) && "limit";
   return {
     rulesVersion,
+    ...(heldBy && { heldBy }),
     newerRules: reporting.flatMap(({ pod, machine: { knownRulesVersion: version } }) =>
       version !== null && version > (rulesVersion ?? version) ? { podName: pod, version } : [],
     ),
@@ -85,7 +98,7 @@ export function machineView(view: { readonly members: readonly Member[] }): Mach
 export function machineFacts(
   machine: MachineView,
 ): readonly { readonly name: "rules" | "timers" | "indexes"; readonly text: string }[] {
-  const { rulesVersion, newerRules, timers, indexes } = machine;
+  const { rulesVersion, newerRules, heldBy, timers, indexes } = machine;
   const newer = grouped(newerRules.map(({ podName, version }) => [version, podName])).map(
     ([version, pods]) =>
       `${pods.join(", ")} know${pods.length === 1 ? "s" : ""} version ${version}`,
@@ -93,7 +106,11 @@ export function machineFacts(
   const rules =
     rulesVersion === null
       ? "this state machine has no versions"
-      : [`version ${rulesVersion} is in force`, ...newer].join("; ");
+      : [
+          `version ${rulesVersion} is in force`,
+          ...newer,
+          ...(heldBy ? [HELD_BY[heldBy]] : []),
+        ].join("; ");
   const kept = timers?.kept ? `, ${timers.kept} kept for a retry` : "";
   const ready = indexes.filter(({ state }) => state === "ready").length;
   const others = indexes.flatMap(({ name, state, rows }) => {
@@ -132,7 +149,10 @@ export function machineOfGauges(gauges: ReadonlyMap<string, number>): NodeMachin
   const [failed = 0, kept = 0] = ["failed_total", "kept"].map((of) =>
     gauges.get(`raft_timers_${of}`),
   );
+  const allowedRulesVersion = gauges.get("raft_rules_allowed_version");
   return {
+    ...(allowedRulesVersion ? { allowedRulesVersion } : {}),
+    ...(gauges.get("raft_rules_awaits_rollout") === 1 && { awaitsRollout: true }),
     ...(indexes.length > 0 && { indexes }),
     ...(calls.length > 0 && { calls }),
     ...(timeZone && locale && { timeZone, locale }),

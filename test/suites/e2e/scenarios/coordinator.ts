@@ -176,7 +176,7 @@ async function live(
 async function buildVersion2(context: ScenarioContext, folder: string): Promise<string> {
   const sample = await readFile(join(context.root, "samples/coordinator/coordinator.ts"), "utf8");
   const edits = [
-    ["version: 1,", "version: 2,"],
+    ["version: 1,", "version: 2, oldestVersion: 1,"],
     ["queries: {", "queries: { version: (_input, { version }) => version,"],
     ["{ rows, index }: Context", "{ rows, index, version }: Context"],
     ["const dealt =", "if (version >= 2) items.reverse();\nconst dealt ="],

@@ -107,6 +107,7 @@ export function createAlarmMachine(options: {
   const groups = createGroupRules(options);
   return defineStateMachine({
     version: options.version,
+    oldestVersion: 1,
     timers: [ring],
     commands: {
       act,

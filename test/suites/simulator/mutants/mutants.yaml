@@ -1871,9 +1871,9 @@ mutants:
     edits:
       - file: src/process/chores/rules-switch.ts
         before: |-
-          return Math.min(
+          peers.every((peer) =>
         after: |-
-          return Math.max(
+          peers.some((peer) =>
   - name: refusal-to-forward-ends-a-command
     group: sessions
     rule: "that a member does not lead says nothing about earlier attempts of a command"

@@ -30,6 +30,7 @@ export interface Effect {
 
 export interface GroupRules {
   readonly version: number;
+  readonly oldestVersion: number;
   apply(command: GroupCommand | null, rows: Rows, context: CommandContext): GroupResult | null;
   query(group: number, rows: ReadableRows): GroupState;
 }
@@ -51,6 +52,7 @@ export function createGroupRules(options: {
   const { version, keysPerGroup } = options;
   return {
     version,
+    oldestVersion: 1,
     apply: (command: GroupCommand | null, rows: Rows, context): GroupResult | null => {
       if (command === null) {
         rows.put("probe", context.index);

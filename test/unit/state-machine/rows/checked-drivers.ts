@@ -14,7 +14,7 @@ export async function driverIn(
   parts: Partial<Parameters<typeof defineStateMachine>[0]>,
 ): Promise<RowsDriver> {
   const driver = new RowsDriver(
-    defineStateMachine({ version: 2, commands: {}, queries: {}, ...parts }),
+    defineStateMachine({ version: 2, oldestVersion: 1, commands: {}, queries: {}, ...parts }),
   );
   await (mode === "refuse" ? driver.checkedAt(T0) : driver.at(T0)).switchTo(1);
   return mode === "warn" ? await driver.checkedAt(T0).switchTo(1) : driver;

@@ -196,6 +196,7 @@ describe("a row-based state machine", () => {
 describe("the version of the rules", () => {
   const rules = (version: number): RowRules => ({
     version,
+    oldestVersion: 1,
     apply: (_command, _rows, context) => context.version,
     query: () => null,
   });

@@ -202,7 +202,10 @@ describe("values that JSON would lose", () => {
   });
 
   it("only warn in an existing cluster, until its version is raised", async () => {
-    const driver = driverOf((_command, rows) => rows.put("group", new Set([1])), { version: 2 });
+    const driver = driverOf((_command, rows) => rows.put("group", new Set([1])), {
+      version: 2,
+      oldestVersion: 1,
+    });
 
     expect([...(await driver.apply(1)), ...(await driver.at(T0).apply(1))]).toEqual([null, null]);
     expect(driver.logged).toMatchObject([{ sentence: expect.stringContaining("is a Set") }]);

@@ -40,6 +40,14 @@ describe("the status of a custom state machine", () => {
     ]);
   });
 
+  it("says what holds the switch to newer rules back", () => {
+    expect(linesOf({ knownRulesVersion: 3, allowedRulesVersion: 2 })[0]).toBe(
+      "version 2 is in force; demo-0 knows version 3; maxRulesVersion holds the switch back",
+    );
+    expect(linesOf({ knownRulesVersion: 3, awaitsRollout: true })[0]).toContain("the rollout");
+    expect(linesOf({ allowedRulesVersion: 1 })[0]).toBe("version 2 is in force");
+  });
+
   it("warns of different code under one version, unless only one member is embedded", () => {
     expect(linesOf({}, {}, { codeHash: "cc" })[2]).toContain(
       "different code as version 2 of the rules (00ab00000001 on demo-0, demo-1; cc on demo-2)",
@@ -72,7 +80,8 @@ describe("the status of a custom state machine", () => {
       const registry = new Registry();
       const index = { name: 'a "b"\\.c', state: "building", rows: 500 } as const;
       const indexes = [{ ...index, declaration: "", problem: "" }];
-      const status = { ...USUAL, timers, indexes, clockSkewMs: -2500 };
+      const held = { allowedRulesVersion: 1, awaitsRollout: true };
+      const status = { ...USUAL, ...held, timers, indexes, clockSkewMs: -2500 };
       const found = { index: 12_345_678_901, isFirst: true };
       registerMachineMetrics(registry, () => ({
         ...status,
