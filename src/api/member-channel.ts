@@ -1,71 +1,156 @@
 import { isIP } from "node:net";
-import { type Client, experimental, status } from "@grpc/grpc-js";
+import type { Client } from "@grpc/grpc-js";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { openChannel } from "../grpc/unary-client.ts";
+import { type ClientMethod, callUnary, openChannel, tokenMetadata } from "../grpc/unary-client.ts";
+import type { NodeId } from "../raft/types.ts";
 import { type OutgoingSecurity, secureContextOf } from "../tls/secure-socket.ts";
-import { PEER_NAMES } from "../transport/peer-names.ts";
-import { assert } from "../utils/assert.ts";
-import { type HostPort, parseHostPort } from "../utils/host-port.ts";
+import { parseHostPort } from "../utils/host-port.ts";
+import { bearerTokenIn } from "./admin-token.ts";
+import { PEER_SCHEME } from "./peer-resolver.ts";
 
-const SCHEME = "raft-peer";
+/** What a member needs in order to be heard by another, and the signal that ends its call. */
+export interface MemberAccess {
+  /** The `authorization` header. */
+  readonly authorization: string;
+  readonly security: OutgoingSecurity;
+  readonly signal: AbortSignal;
+}
+
+interface MemberCall<Request, Response> {
+  readonly method: ClientMethod<Request, Response>;
+  readonly request: Request;
+  readonly timeoutMs: number;
+}
+
+interface ChannelLimits {
+  readonly answerBytesMax?: number;
+  readonly silenceMaxMs?: number;
+}
 
 /**
- * Lets a channel share the transport's lookups. The resolver of grpc-js starts a lookup for each
- * channel, so repeated calls to one silent name would take every thread that lookups may use.
+ * Makes one call to the peer port at `address`, over a connection of its own.
+ *
+ * @throws CallError, the signal's abort reason, or RpcError UNAVAILABLE if members must use TLS and
+ * this program cannot.
  */
-class PeerResolver implements experimental.Resolver {
-  readonly #endpoint: HostPort;
-  readonly #listener: experimental.ResolverListener;
-  /** Only the latest request gets its result. grpc-js may use a resolver again after `destroy`. */
-  #request: symbol | null = null;
-
-  constructor({ path }: experimental.GrpcUri, listener: experimental.ResolverListener) {
-    const endpoint = parseHostPort(path);
-    assert(endpoint !== null, "the address was parsed before its channel was opened");
-    this.#endpoint = endpoint;
-    this.#listener = listener;
-  }
-
-  static getDefaultAuthority({ path }: experimental.GrpcUri): string {
-    return path;
-  }
-
-  updateResolution(): void {
-    const { host, port } = this.#endpoint;
-    const request = Symbol(host);
-    this.#request = request;
-    PEER_NAMES.find(host, {
-      isWanted: () => this.#request === request,
-      done: (error, found) => {
-        const endpoints = found.map(({ address }) => ({ addresses: [{ host: address, port }] }));
-        const result =
-          error === null
-            ? experimental.statusOrFromValue(endpoints)
-            : experimental.statusOrFromError<typeof endpoints>({
-                code: status.UNAVAILABLE,
-                details: `the name ${host} was not resolved: ${error.message}`,
-              });
-        this.#listener(result, {}, null, "");
-      },
-    });
-  }
-
-  destroy(): void {
-    this.#request = null;
+export async function callMember<Request, Response>(
+  address: string,
+  call: MemberCall<Request, Response>,
+  access: MemberAccess & ChannelLimits,
+): Promise<Response> {
+  const { authorization, security, signal, ...limits } = access;
+  const channel = openMemberChannel(address, security, limits);
+  try {
+    return await send(channel, call, { authorization, signal });
+  } finally {
+    channel.close();
   }
 }
 
-experimental.registerResolver(SCHEME, PeerResolver);
+export interface MemberChannelsDependencies {
+  /** Returns the `host:port` of a member's peer port, or null if it is not known. */
+  readonly addressOf: (nodeId: NodeId) => string | null;
+  /** The `authorization` header for calls to peers. */
+  readonly authorization: () => string;
+  readonly security: () => OutgoingSecurity;
+}
+
+interface Connection {
+  readonly address: string;
+  /** The certificate with which the channel was opened, or null for plaintext. */
+  readonly credentials: object | null;
+  readonly channel: Client;
+}
 
 /**
- * Opens a gRPC channel to another member's peer port.
- *
- * @throws RpcError UNAVAILABLE if members must use TLS and this program cannot.
+ * Makes frequent calls to other members. It keeps a connection to each of them, because a TLS
+ * handshake would cost far more than the call.
  */
+export class MemberChannels implements Disposable {
+  readonly #dependencies: MemberChannelsDependencies;
+  readonly #closing = new AbortController();
+  readonly #connections = new Map<NodeId, Connection>();
+
+  constructor(dependencies: MemberChannelsDependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  [Symbol.dispose](): void {
+    this.#closing.abort(new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping"));
+    for (const nodeId of this.#connections.keys()) {
+      this.forget(nodeId);
+    }
+  }
+
+  /** @throws CallError, or RpcError UNAVAILABLE if the call cannot be made. */
+  async call<Request, Response>(
+    nodeId: NodeId,
+    call: MemberCall<Request, Response>,
+  ): Promise<Response> {
+    const { signal } = this.#closing;
+    signal.throwIfAborted();
+    const connection = this.#connect(nodeId);
+    try {
+      return await send(connection.channel, call, {
+        authorization: this.#dependencies.authorization(),
+        signal,
+      });
+    } catch (error) {
+      // A new channel connects at once, whereas this one would wait for a growing backoff.
+      if (this.#connections.get(nodeId) === connection) {
+        this.forget(nodeId);
+      }
+      throw error;
+    }
+  }
+
+  /** Closes the connection to a member once its calls have ended. */
+  forget(nodeId: NodeId): void {
+    this.#connections.get(nodeId)?.channel.close();
+    this.#connections.delete(nodeId);
+  }
+
+  #connect(nodeId: NodeId): Connection {
+    const address = this.#dependencies.addressOf(nodeId);
+    const outgoing = this.#dependencies.security();
+    const credentials = outgoing.kind === "tls" ? outgoing.credentials : null;
+    const open = this.#connections.get(nodeId);
+    if (
+      outgoing.kind !== "impossible" &&
+      open?.address === address &&
+      open.credentials === credentials
+    ) {
+      return open;
+    }
+    this.forget(nodeId);
+    if (address === null) {
+      throw new RpcError(RPC_CODE.UNAVAILABLE, `the address of node ${nodeId} is not known yet`);
+    }
+    const connection = { address, credentials, channel: openMemberChannel(address, outgoing) };
+    this.#connections.set(nodeId, connection);
+    return connection;
+  }
+}
+
+function send<Request, Response>(
+  channel: Client,
+  { method, request, timeoutMs }: MemberCall<Request, Response>,
+  { authorization, signal }: Omit<MemberAccess, "security">,
+): Promise<Response> {
+  const metadata = tokenMetadata(bearerTokenIn(authorization));
+  return callUnary(channel, {
+    method,
+    request,
+    deadline: Date.now() + timeoutMs,
+    signal,
+    metadata,
+  });
+}
+
 export function openMemberChannel(
   address: string,
   outgoing: OutgoingSecurity,
-  limits: { readonly answerBytesMax?: number; readonly silenceMaxMs?: number } = {},
+  limits: ChannelLimits = {},
 ): Client {
   if (outgoing.kind === "impossible") {
     throw new RpcError(RPC_CODE.UNAVAILABLE, outgoing.reason);
@@ -73,7 +158,7 @@ export function openMemberChannel(
   const host = parseHostPort(address)?.host;
   return openChannel(address, {
     ...limits,
-    ...(host !== undefined && isIP(host) === 0 ? { scheme: SCHEME } : {}),
+    ...(host !== undefined && isIP(host) === 0 ? { scheme: PEER_SCHEME } : {}),
     isShared: false,
     security:
       outgoing.kind === "plaintext"

@@ -1,8 +1,7 @@
 import { MEMBER_HOLDS } from "../../gen/methods.ts";
-import { callUnary, isCallError, tokenMetadata } from "../../grpc/unary-client.ts";
+import { isCallError } from "../../grpc/unary-client.ts";
 import type { SharedHold } from "../../model/history-holds.ts";
-import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
-import { openMemberChannel } from "../member-channel.ts";
+import { callMember, type MemberAccess } from "../member-channel.ts";
 import { toHoldMessage, toSharedHold } from "./hold-messages.ts";
 
 /** The timeout is short, because a compaction may be waiting for the response. */
@@ -15,29 +14,17 @@ const CALL_MS = 2000;
 export async function exchangeHolds(
   peer: { readonly clusterId: string; readonly toNodeId: number; readonly address: string },
   holds: readonly SharedHold[],
-  call: {
-    readonly authorization: string;
-    readonly security: OutgoingSecurity;
-    readonly signal: AbortSignal;
-  },
+  access: MemberAccess,
 ): Promise<readonly SharedHold[] | null> {
   const { address, ...meant } = peer;
-  const channel = openMemberChannel(address, call.security);
+  const request = { ...meant, holds: holds.map(toHoldMessage) };
   try {
-    const response = await callUnary(channel, {
-      method: MEMBER_HOLDS.Exchange,
-      request: { ...meant, holds: holds.map(toHoldMessage) },
-      deadline: Date.now() + CALL_MS,
-      signal: call.signal,
-      metadata: tokenMetadata(call.authorization.replace(/^Bearer /, "")),
-    });
-    return response.holds.map(toSharedHold);
+    const call = { method: MEMBER_HOLDS.Exchange, request, timeoutMs: CALL_MS };
+    return (await callMember(address, call, access)).holds.map(toSharedHold);
   } catch (error) {
-    if (isCallError(error) || call.signal.aborted) {
+    if (isCallError(error) || access.signal.aborted) {
       return null;
     }
     throw error;
-  } finally {
-    channel.close();
   }
 }

@@ -1,15 +1,10 @@
 import { Buffer } from "node:buffer";
 import { MEMBER_CHECKS } from "../../gen/methods.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import {
-  type ClientMethod,
-  callUnary,
-  isCallError,
-  tokenMetadata,
-} from "../../grpc/unary-client.ts";
+import { type ClientMethod, isCallError } from "../../grpc/unary-client.ts";
 import type { NodeId } from "../../raft/types.ts";
 import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
-import { openMemberChannel } from "../member-channel.ts";
+import { callMember } from "../member-channel.ts";
 import { fromCopyMessage, toComparisonMessage, toWantedMessage } from "./integrity-messages.ts";
 import type { MemberChecks } from "./integrity-port.ts";
 
@@ -81,21 +76,19 @@ async function call<Request, Response>(
   request: Request,
   { signal, timeoutMs }: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ): Promise<Response> {
-  const channel = openMemberChannel(member.address, member.security, {
-    answerBytesMax: ANSWER_BYTES_MAX,
-    silenceMaxMs: SILENCE_MAX_MS,
-  });
+  const { address, authorization, security } = member;
+  const limits = { answerBytesMax: ANSWER_BYTES_MAX, silenceMaxMs: SILENCE_MAX_MS };
   try {
-    const metadata = tokenMetadata(member.authorization.replace(/^Bearer /, ""));
-    const deadline = Date.now() + timeoutMs;
-    return await callUnary(channel, { method, request, deadline, signal, metadata });
+    return await callMember(
+      address,
+      { method, request, timeoutMs },
+      { authorization, security, signal, ...limits },
+    );
   } catch (error) {
     if (!isCallError(error)) {
       throw error;
     }
     const code = error.code === UNAVAILABLE ? RPC_CODE.UNAVAILABLE : RPC_CODE.FAILED_PRECONDITION;
     throw new RpcError(code, error.details, { cause: error });
-  } finally {
-    channel.close();
   }
 }
