@@ -58,6 +58,8 @@ export interface ProcessStatus {
   readonly node: NodeStatus | null;
   readonly readiness: ReadinessResult;
   readonly diskBytes: number;
+  /** The size that `diskBytes` may reach, given the free space. It is null without a volume. */
+  readonly diskLimitBytes?: number | null;
   /**
    * Why this member refuses writes, or all requests, for lack of disk space; null if it does not.
    */

@@ -1,6 +1,6 @@
 import type { Client, ClientDuplexStream, Metadata } from "@grpc/grpc-js";
 import { WATCH } from "../gen/methods.ts";
-import { type etcdserverpb, mvccpb } from "../gen/proto.js";
+import { etcdserverpb, mvccpb } from "../gen/proto.js";
 import { isCallError } from "../grpc/unary-client.ts";
 import type { Change, WatchStep } from "../model/changes.ts";
 import { onAbort } from "../utils/on-abort.ts";
@@ -39,6 +39,10 @@ interface WatchOptions {
   /** Whether the server may divide a revision into several responses, which is the default. */
   readonly isFragmented?: boolean;
   readonly progressIntervalMs?: number;
+  /** Leaves out all puts. */
+  readonly isOnlyDeletions?: boolean;
+  /** Whether the watch ends when its member has no leader, which is the default. */
+  readonly needsLeader?: boolean;
   /** Converts the failure of the watch into the error that `next` and `check` throw. */
   readonly toError?: (error: EtcdError) => Error;
 }
@@ -70,6 +74,7 @@ export class GrpcChangeWatch implements Disposable {
   /** The last revision that has been received completely. */
   #revision: number;
   #end: WatchStep | Error | null = null;
+  #compactedRevision = 0;
 
   constructor(
     connection: { readonly client: Client; readonly endpoint: string; readonly metadata: Metadata },
@@ -81,8 +86,10 @@ export class GrpcChangeWatch implements Disposable {
     this.#endpoint = connection.endpoint;
     this.#revision = firstRevision - 1;
     const metadata = connection.metadata.clone();
-    // With this header, a member that has no leader ends the watch instead of staying silent.
-    metadata.set("hasleader", "true");
+    if (options.needsLeader !== false) {
+      // With this header, a member that has no leader ends the watch instead of staying silent.
+      metadata.set("hasleader", "true");
+    }
     this.#call = connection.client.makeBidiStreamRequest(
       WATCH.Watch.path,
       (request: etcdserverpb.WatchRequest.$Properties) =>
@@ -97,9 +104,16 @@ export class GrpcChangeWatch implements Disposable {
     this.#call.on("end", () => this.#fail("the member has ended it"));
     this.#listening = onAbort(signal, () => this.#fail("stopped"));
     const keys = range ?? { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+    const { NOPUT } = etcdserverpb.WatchCreateRequest.FilterType;
+    const filters = options.isOnlyDeletions === true ? [NOPUT] : [];
     this.#call.write({
-      createRequest: { ...keys, startRevision: firstRevision, fragment: isFragmented },
+      createRequest: { ...keys, startRevision: firstRevision, fragment: isFragmented, filters },
     });
+  }
+
+  /** The revision up to which the history is compacted, if that has ended the watch, or else 0. */
+  get compactedRevision(): number {
+    return this.#compactedRevision;
   }
 
   async next(): Promise<WatchStep> {
@@ -152,6 +166,7 @@ export class GrpcChangeWatch implements Disposable {
       return;
     }
     if (response.compactRevision > 0) {
+      this.#compactedRevision = response.compactRevision;
       this.#lose(`the history is compacted up to revision ${response.compactRevision}`);
     } else if (response.canceled) {
       this.#fail(response.cancelReason, "watchRefused");

@@ -10413,6 +10413,9 @@ export namespace raft {
             /** StatusResponse metricsKey. */
             metricsKey: string;
 
+            /** StatusResponse diskLimitBytes. */
+            diskLimitBytes: number;
+
             /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @param message StatusResponse message or plain object to encode
@@ -10580,6 +10583,9 @@ export namespace raft {
 
                 /** StatusResponse metricsKey */
                 metricsKey?: (string|null);
+
+                /** StatusResponse diskLimitBytes */
+                diskLimitBytes?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -25094,6 +25094,7 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.AccessStatus.$Properties|null} [access] StatusResponse access
              * @property {raft.v1.CarriedAccessStatus.$Properties|null} [carriedAccess] StatusResponse carriedAccess
              * @property {string|null} [metricsKey] StatusResponse metricsKey
+             * @property {number|null} [diskLimitBytes] StatusResponse diskLimitBytes
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -25512,6 +25513,14 @@ export const raft = $root.raft = (() => {
             StatusResponse.prototype.metricsKey = "";
 
             /**
+             * StatusResponse diskLimitBytes.
+             * @member {number} diskLimitBytes
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.diskLimitBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified StatusResponse message. Does not implicitly {@link raft.v1.StatusResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.StatusResponse
@@ -25625,6 +25634,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 54, wireType 0 =*/432).uint32(message.formatVersionLimit);
                 if (message.metricsKey != null && $Object.hasOwnProperty.call(message, "metricsKey") && message.metricsKey !== "")
                     writer.uint32(/* id 60, wireType 2 =*/482).string(message.metricsKey);
+                if (message.diskLimitBytes != null && $Object.hasOwnProperty.call(message, "diskLimitBytes") && (typeof message.diskLimitBytes === "object" ? message.diskLimitBytes.low || message.diskLimitBytes.high : message.diskLimitBytes !== 0))
+                    writer.uint32(/* id 70, wireType 0 =*/560).uint64(message.diskLimitBytes);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -26064,6 +26075,15 @@ export const raft = $root.raft = (() => {
                                 message.metricsKey = value;
                             else
                                 delete message.metricsKey;
+                            continue;
+                        }
+                    case 70: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.diskLimitBytes = value;
+                            else
+                                delete message.diskLimitBytes;
                             continue;
                         }
                     }

@@ -1,8 +1,10 @@
 import { useEffect } from "preact/hooks";
 import type { JSX } from "preact";
-import type { WriteState } from "../cli/raftctl/live/live-state.ts";
+import type { LiveState } from "../cli/raftctl/live/live-state.ts";
+import { questionOf } from "./ask.ts";
 import { ChangeList } from "./change-list.tsx";
 import { timeText } from "./format.ts";
+import { Freshness, type Seen, StateSection } from "./freshness.tsx";
 import { Headline, wordsFor } from "./headline.tsx";
 import { KeySection } from "./key-section.tsx";
 import { MachineSection } from "./machine-section.tsx";
@@ -11,55 +13,35 @@ import { OperatorSection } from "./operator-section.tsx";
 import { RowSection } from "./row-section.tsx";
 import { Sentence } from "./sentence.tsx";
 import { UsageSection } from "./usage-section.tsx";
-import { type Seen, useCluster } from "./use-cluster.ts";
+import { useAnswer } from "./use-answer.ts";
 
 export function App(): JSX.Element {
-  const seen = useCluster();
-  const { state, trouble } = seen;
+  // The title of a tab shows even in the background whether writes work.
+  const answer = useAnswer<LiveState>(questionOf("state"), "always");
+  const { value: state, unixMs, trouble } = answer;
+  const seen = { unixMs, isOutdated: trouble !== null };
+  const title = state === null ? "raftctl" : `${wordsFor(state, seen).title} – ${state.cluster}`;
   useEffect(() => {
-    document.title = titleOf(seen);
-  });
+    document.title = title;
+  }, [title]);
   return (
     <>
       <header>
         <h1>{state?.cluster ?? "raftctl"}</h1>
         <p class="place">{state?.place}</p>
-        <p class="clock">{state !== null && `${timeText(seen.unixMs)} UTC`}</p>
+        <p class="clock">{state !== null && `${timeText(unixMs)} UTC`}</p>
       </header>
-      <main>
-        {trouble !== null && (
-          <p class="notice" role="alert">
-            {trouble}
-            {state !== null && `. This is the state of ${timeText(seen.unixMs)} UTC.`}
-          </p>
-        )}
-        {state?.notices.map((notice) => (
-          <p key={notice} class="notice" role="alert">
-            <Sentence text={notice} />
-          </p>
-        ))}
-        {state !== null && (
+      <main class={seen.isOutdated ? "stale" : ""}>
+        {state === null ? (
+          <Freshness answer={answer} what="cluster's state" />
+        ) : (
           <>
-            <Headline state={state} writes={writesOf(seen)} />
-            <section aria-labelledby="members">
-              <h2 id="members">Members</h2>
-              <MemberTable members={state.members} nowMs={seen.unixMs} />
-            </section>
-            <div class="beside">
-              <OperatorSection operator={state.operator} nowMs={seen.unixMs} />
-              <ChangeList changes={state.changes} nowMs={seen.unixMs} />
-            </div>
-            {state.machine === null ? (
-              <>
-                <KeySection />
-                <UsageSection />
-              </>
-            ) : (
-              <>
-                <MachineSection machine={state.machine} />
-                {state.machine.hasRows === true && <RowSection />}
-              </>
+            {trouble !== null && (
+              <p class="notice" role="alert">
+                This is the state of {timeText(unixMs)} UTC, because {trouble}.
+              </p>
             )}
+            <Cluster state={state} seen={seen} />
           </>
         )}
       </main>
@@ -67,21 +49,37 @@ export function App(): JSX.Element {
   );
 }
 
-/** Returns the title of the browser tab, which shows even in the background whether writes work. */
-function titleOf(seen: Seen): string {
-  const { state } = seen;
-  return state === null ? "raftctl" : `${wordsFor(writesOf(seen)).title} – ${state.cluster}`;
-}
-
-/**
- * Returns whether writes work. If the page has lost its connection, the result is "unknown",
- * because the last known state may be outdated.
- */
-function writesOf({ state, unixMs, trouble }: Seen): WriteState {
-  if (state === null) {
-    return { kind: "unknown", why: "" };
-  }
-  return trouble === null
-    ? state.writes
-    : { kind: "unknown", why: `at ${timeText(unixMs)} UTC: ${wordsFor(state.writes).text}` };
+function Cluster({ state, seen }: { readonly state: LiveState; readonly seen: Seen }): JSX.Element {
+  const { members, machine, awayAdvice } = state;
+  return (
+    <>
+      {state.notices.map((notice) => (
+        <p key={notice} class="notice" role="alert">
+          <Sentence text={notice} />
+        </p>
+      ))}
+      <Headline state={state} seen={seen} />
+      <StateSection id="members" title="Members" seen={seen}>
+        <MemberTable members={members} nowMs={seen.unixMs} />
+        {awayAdvice !== "" && members.some(({ commit }) => commit === null) && (
+          <p class="aside advice">If a member stays away, {awayAdvice}</p>
+        )}
+      </StateSection>
+      <div class="beside">
+        <OperatorSection operator={state.operator} seen={seen} />
+        <ChangeList changes={state.changes} seen={seen} />
+      </div>
+      {machine === null ? (
+        <>
+          <KeySection />
+          <UsageSection />
+        </>
+      ) : (
+        <>
+          <MachineSection machine={machine} seen={seen} />
+          {machine.hasRows === true && <RowSection />}
+        </>
+      )}
+    </>
+  );
 }

@@ -3,28 +3,34 @@ import type { JSX } from "preact";
 import type { Change } from "../cli/raftctl/live/live-state.ts";
 import { momentText } from "./format.ts";
 import { Sign } from "./sign.tsx";
+import { type Seen, StateSection } from "./freshness.tsx";
 
 const SHOWN = 10;
 
 export function ChangeList({
   changes,
-  nowMs,
+  seen,
 }: {
   readonly changes: readonly Change[];
-  readonly nowMs: number;
+  readonly seen: Seen;
 }): JSX.Element {
   const [isWhole, setIsWhole] = useState(false);
   const shown = isWhole ? changes : changes.slice(0, SHOWN);
   return (
-    <section aria-labelledby="changes">
-      <h2 id="changes">
-        Recent changes <span class="aside">UTC</span>
-      </h2>
+    <StateSection
+      id="changes"
+      title={
+        <>
+          Recent changes <span class="aside">UTC</span>
+        </>
+      }
+      seen={seen}
+    >
       {changes.length === 0 && <p class="aside">None seen since this page was opened.</p>}
       <ol class="changes">
         {shown.map(({ id, unixMs, subject, text, isWarning }) => (
           <li key={id}>
-            <time dateTime={new Date(unixMs).toISOString()}>{momentText(unixMs, nowMs)}</time>
+            <time dateTime={new Date(unixMs).toISOString()}>{momentText(unixMs, seen.unixMs)}</time>
             <span>
               {isWarning && (
                 <>
@@ -42,6 +48,6 @@ export function ChangeList({
           {isWhole ? `Show only ${SHOWN}` : `Show all ${changes.length}`}
         </button>
       )}
-    </section>
+    </StateSection>
   );
 }

@@ -3,6 +3,14 @@ export function countText(value: number): string {
   return Math.round(value).toLocaleString("en");
 }
 
+/** Returns a text such as "No key", "1 key" or "100 or more keys". */
+export function amountText(count: number, noun: string, hasMore: boolean): string {
+  if (count === 0) {
+    return `No ${noun}`;
+  }
+  return `${countText(count)}${hasMore ? " or more" : ""} ${noun}${count === 1 ? "" : "s"}`;
+}
+
 /** Formats a time as HH:MM:SS in UTC, the time zone of the logs and of `raftctl status --watch`. */
 export function timeText(unixMs: number): string {
   return new Date(unixMs).toISOString().slice(11, 19);

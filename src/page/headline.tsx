@@ -1,18 +1,33 @@
 import type { JSX } from "preact";
 import type { LiveState, WriteState } from "../cli/raftctl/live/live-state.ts";
-import { assertNever } from "../utils/assert.ts";
+import { timeText } from "./format.ts";
+import type { Seen } from "./freshness.tsx";
 import { RateLine } from "./rate-line.tsx";
+import { Sentence } from "./sentence.tsx";
 import { Sign, type SignKind } from "./sign.tsx";
 
-/** The headline of the page, which shows whether writes work and which member is the leader. */
+interface Verdict {
+  readonly kind: SignKind;
+  readonly title: string;
+}
+
+const VERDICTS: Readonly<Record<WriteState["kind"], Verdict>> = {
+  working: { kind: "good", title: "Writes work" },
+  noMajority: { kind: "bad", title: "Writes fail" },
+  full: { kind: "bad", title: "Writes fail" },
+  closed: { kind: "bad", title: "Writes are refused" },
+  unknown: { kind: "waiting", title: "Unknown whether writes work" },
+};
+
+/** The headline of the page, which shows whether writes work, and what to do if they do not. */
 export function Headline({
   state,
-  writes,
+  seen,
 }: {
   readonly state: LiveState;
-  readonly writes: WriteState;
+  readonly seen: Seen;
 }): JSX.Element {
-  const { kind, title, text } = wordsFor(writes);
+  const { kind, title, text } = wordsFor(state, seen);
   return (
     <section class={`headline ${kind}`} aria-label="Writes">
       <Sign kind={kind} />
@@ -21,27 +36,20 @@ export function Headline({
         <p>{text}</p>
       </div>
       <RateLine rates={state.rates} everyMs={state.rateEveryMs} />
+      {state.nextStep !== null && !seen.isOutdated && (
+        <p class="advice">
+          <Sentence text={state.nextStep} />
+        </p>
+      )}
     </section>
   );
 }
 
-export function wordsFor(writes: WriteState): {
-  readonly kind: SignKind;
-  readonly title: string;
-  readonly text: string;
-} {
-  switch (writes.kind) {
-    case "working":
-      return {
-        kind: writes.isReduced ? "waiting" : "good",
-        title: "Writes work",
-        text: `${writes.leader} leads; ${writes.reserve}`,
-      };
-    case "failing":
-      return { kind: "bad", title: "Writes fail", text: writes.why };
-    case "unknown":
-      return { kind: "waiting", title: "Unknown whether writes work", text: writes.why };
-    default:
-      return assertNever(writes);
+/** An outdated state does not say whether writes work now. */
+export function wordsFor({ writes }: LiveState, seen: Seen): Verdict & { readonly text: string } {
+  if (seen.isOutdated) {
+    return { ...VERDICTS.unknown, text: `at ${timeText(seen.unixMs)} UTC: ${writes.why}` };
   }
+  const isReduced = writes.kind === "working" && writes.isReduced;
+  return { ...VERDICTS[writes.kind], ...(isReduced && { kind: "waiting" }), text: writes.why };
 }

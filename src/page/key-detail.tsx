@@ -1,154 +1,113 @@
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import type { JSX } from "preact";
-import type { KeyHistory, KeyView } from "../cli/raftctl/live/key-views.ts";
+import type { KeyView } from "../cli/raftctl/live/key-views.ts";
 import { bytesText } from "../utils/bytes-text.ts";
+import { questionOf } from "./ask.ts";
+import { Detail, ValueText } from "./browser-parts.tsx";
+import { Freshness } from "./freshness.tsx";
 import { formatJson } from "./json-text.ts";
-import { questionOf, useAnswer } from "./use-answer.ts";
+import { HistoryPage } from "./key-history.tsx";
+import { useAnswer } from "./use-answer.ts";
+import type { Navigation } from "./use-place.ts";
+
+type Found = Extract<KeyView, { kind: "found" }>;
 
 /** Shows the value of a key, now or at an earlier revision, and the list of its versions. */
 export function KeyDetail({
   id,
-  name,
-  from,
+  navigation,
 }: {
   readonly id: string;
-  readonly name: string;
-  /**
-   * The revision that the user entered in the search for keys, at which this key's value and
-   * history are first shown. Null means the latest revision.
-   */
-  readonly from: string | null;
+  readonly navigation: Navigation;
 }): JSX.Element {
-  const [revision, setRevision] = useState(from);
-  const [isWhole, setIsWhole] = useState(false);
-  const article = useRef<HTMLElement>(null);
-  // Scroll the details into view, because on a narrow screen they are below the list of keys.
-  useEffect(() => article.current?.scrollIntoView({ block: "nearest" }), []);
-  const question = { key: id, revision, whole: isWhole ? "" : null };
-  const value = useAnswer<KeyView>(questionOf("value", question));
+  const { place, go } = navigation;
+  const revision = place.at ?? place.revision;
+  const answer = useAnswer<KeyView>(questionOf("value", { key: id, revision }));
+  const { value: view, trouble } = answer;
   return (
-    <article ref={article} aria-labelledby="key">
-      <h3 id="key" class="text">
-        {name}
-      </h3>
-      {value.kind === "problem" && (
-        <p class="failure" role="alert">
-          {value.sentence}
+    <Detail navigation={navigation} name={view?.name ?? id} isLoaded={(view ?? trouble) !== null}>
+      <Freshness answer={answer} what="value" />
+      {view?.isOutdated === true && (
+        <p class="aside">Without a leader, this value may be outdated.</p>
+      )}
+      {view?.kind === "missing" && (
+        <p class="aside">This key does not exist at revision {view.revision}.</p>
+      )}
+      {view?.kind === "found" && <Value id={id} view={view} />}
+      {revision !== null && (
+        <p class="buttons">
+          <span class="aside">This is the key as of revision {revision}.</span>
+          <button type="button" onClick={() => go({ at: null, revision: null }, "value")}>
+            Show the latest
+          </button>
         </p>
       )}
-      {value.kind === "answered" && (
-        <Value view={value.value} showAll={isWhole ? null : () => setIsWhole(true)} />
-      )}
-      <History
+      <h4>History</h4>
+      <HistoryPage
         id={id}
-        from={from}
-        shown={
-          value.kind === "answered" && value.value.kind === "found" ? value.value.modRevision : null
-        }
-        show={(chosen) => {
-          setRevision(String(chosen));
-          setIsWhole(false);
-        }}
+        revision={null}
+        shown={view?.kind === "found" ? view.modRevision : null}
+        show={(at) => go({ at: String(at) })}
       />
-    </article>
+    </Detail>
   );
 }
 
-function Value({
-  view,
-  showAll,
-}: {
-  readonly view: KeyView;
-  /** Loads the rest of a truncated value; null if the whole value has already been requested. */
-  readonly showAll: (() => void) | null;
-}): JSX.Element {
-  const [isAsStored, setIsAsStored] = useState(false);
-  if (view.kind === "missing") {
-    return <p class="aside">It does not exist at revision {view.revision}.</p>;
-  }
-  const { text, isEscaped, bytes, shownBytes, modRevision, lease } = view;
-  const formatted = isEscaped || shownBytes < bytes ? null : formatJson(text);
+function Value({ id, view }: { readonly id: string; readonly view: Found }): JSX.Element {
+  const [wanted, setWanted] = useState<Found | null>(null);
+  const { isEscaped, bytes, shownBytes, modRevision, lease } = view;
+  const wholeAt = wanted?.modRevision === modRevision ? wanted.revision : null;
   return (
     <>
       <p class="aside">
         {bytesText(bytes)}, written at revision {modRevision}
         {lease !== null && `, expires with lease ${lease}`}
-        {isEscaped && "; bytes that are no text are shown as \\xNN"}
+        {isEscaped && "; bytes that are not text are shown as \\xNN"}
       </p>
-      {text === "" ? (
-        <p class="aside">The value is empty.</p>
-      ) : (
-        // The value must be focusable, so that it can be scrolled with the keyboard.
-        <pre tabIndex={0} role="region" aria-label="Value">
-          {isAsStored ? text : (formatted ?? text)}
-        </pre>
-      )}
-      {formatted !== null && formatted !== text && (
-        <button type="button" onClick={() => setIsAsStored(!isAsStored)}>
-          {isAsStored ? "Format the JSON" : "Show as stored"}
-        </button>
-      )}
-      {shownBytes < bytes && (
+      {wholeAt === null ? <Content view={view} /> : <WholeValue id={id} revision={wholeAt} />}
+      {wholeAt === null && shownBytes < bytes && (
         <p class="buttons">
-          The first {bytesText(shownBytes)} of {bytesText(bytes)}.{" "}
-          {showAll !== null && (
-            <button type="button" onClick={showAll}>
-              Show all
-            </button>
-          )}
+          The first {bytesText(shownBytes)} of {bytesText(bytes)}.
+          <button type="button" onClick={() => setWanted(view)}>
+            Show all
+          </button>
         </p>
       )}
     </>
   );
 }
 
-function History({
+/** A large value is fetched only once, at a fixed revision. */
+function WholeValue({
   id,
-  from,
-  shown,
-  show,
+  revision,
 }: {
   readonly id: string;
-  readonly from: string | null;
-  /**
-   * The revision of the key's version whose value is currently displayed, so that it can be marked
-   * in the list of versions. Null if no value is displayed.
-   */
-  readonly shown: number | null;
-  readonly show: (revision: number) => void;
-}): JSX.Element | null {
-  const [revision, setRevision] = useState(from);
-  const history = useAnswer<KeyHistory>(questionOf("history", { key: id, revision }));
-  if (history.kind === "problem") {
-    return <p class="failure">{history.sentence}</p>;
+  readonly revision: number;
+}): JSX.Element {
+  const question = questionOf("value", { key: id, revision: String(revision), whole: "" });
+  const answer = useAnswer<KeyView>(question, "never");
+  return answer.value?.kind === "found" ? (
+    <Content view={answer.value} />
+  ) : (
+    <Freshness answer={answer} what="whole value" />
+  );
+}
+
+function Content({ view }: { readonly view: Found }): JSX.Element {
+  const [isAsStored, setIsAsStored] = useState(false);
+  const { text, isEscaped, bytes, shownBytes } = view;
+  const isPlain = isEscaped || shownBytes < bytes;
+  const formatted = useMemo(() => (isPlain ? null : formatJson(text)), [isPlain, text]);
+  if (text === "") {
+    return <p class="aside">The value is empty.</p>;
   }
-  if (history.kind === "waiting") {
-    return null;
-  }
-  const { versions, before } = history.value;
-  const oldest = versions.at(-1);
   return (
     <>
-      <h4>History</h4>
-      <ol class="versions">
-        {versions.map((one) => (
-          <li key={one.revision}>
-            <button
-              type="button"
-              class="link"
-              aria-current={one.revision === shown}
-              onClick={() => show(one.revision)}
-            >
-              Revision {one.revision}
-            </button>{" "}
-            <span class="aside">version {one.version}</span>
-          </li>
-        ))}
-      </ol>
-      {before === "compacted" && <p class="aside">Compaction has removed earlier versions.</p>}
-      {before === "more" && oldest !== undefined && (
-        <button type="button" onClick={() => setRevision(String(oldest.revision - 1))}>
-          Earlier versions
+      <ValueText text={isAsStored ? text : (formatted ?? text)} />
+      {formatted !== null && formatted !== text && (
+        <button type="button" onClick={() => setIsAsStored(!isAsStored)}>
+          {isAsStored ? "Format the JSON" : "Show as stored"}
         </button>
       )}
     </>

@@ -1,108 +1,97 @@
-import { useState } from "preact/hooks";
-import type { JSX } from "preact";
-import type { KeyItem, KeyList } from "../cli/raftctl/live/key-views.ts";
-import { countText } from "./format.ts";
-import { questionOf, useAnswer } from "./use-answer.ts";
-
-/** The input of the form that searches for keys. */
-export interface KeySearch {
-  readonly prefix: string;
-  /** The revision to read; null for the latest revision. */
-  readonly revision: string | null;
-  /**
-   * The number of times that the user has submitted the search form. It makes each search distinct,
-   * so that repeating the same search reads the keys again.
-   */
-  readonly times: number;
-}
-
-interface Choice {
-  readonly search: KeySearch;
-  /**
-   * The id (the bytes in base64url) of the key that the user has selected in the list, or null if
-   * none is selected.
-   */
-  readonly chosen: string | null;
-  readonly choose: (key: KeyItem) => void;
-}
+import type { ComponentChildren, JSX } from "preact";
+import type { DeletedKeys, KeyList } from "../cli/raftctl/live/key-views.ts";
+import { questionOf } from "./ask.ts";
+import { KeyButton, ListPage } from "./browser-parts.tsx";
+import { amountText, countText } from "./format.ts";
+import { Freshness } from "./freshness.tsx";
+import { useAnswer } from "./use-answer.ts";
+import type { Navigation } from "./use-place.ts";
 
 /** Lists keys one page at a time, so that even a million keys do not overload the browser. */
-export function KeyTable({ search, chosen, choose }: Choice): JSX.Element {
-  const [after, setAfter] = useState<string | null>(null);
-  const { prefix, revision } = search;
-  const answer = useAnswer<KeyList>(questionOf("keys", { prefix, revision, after }));
-  switch (answer.kind) {
-    case "waiting":
-      return <p class="aside">Reading keys…</p>;
-    case "problem":
-      return (
-        <p class="failure" role="alert">
-          {answer.sentence}
-        </p>
-      );
-    case "answered":
-  }
-  const { keys, next, isOutdated } = answer.value;
+export function KeyTable({ navigation }: { readonly navigation: Navigation }): JSX.Element {
+  const { prefix, revision, start } = navigation.place;
+  const answer = useAnswer<KeyList>(questionOf("keys", { prefix, revision, start }));
+  const { value: list } = answer;
   return (
-    <div class="list">
-      <p class="aside" role="status">
-        {keys.length === 0
-          ? "No key"
-          : `${countText(keys.length)}${next === null ? "" : " or more"} key${keys.length === 1 ? "" : "s"}`}{" "}
-        at revision {answer.value.revision}
-        {isOutdated && ", from one member: without a leader this may be outdated"}
-      </p>
-      {keys.length > 0 && (
-        <div class="scroll">
-          <table class="keys">
-            <thead>
-              <tr>
-                <th scope="col">Key</th>
-                <th scope="col" class="number">
-                  Version
-                </th>
-                <th scope="col" class="number">
-                  Revision
-                </th>
-              </tr>
-            </thead>
-            <tbody>
-              {keys.map((key) => (
-                <tr key={key.id ?? key.name}>
-                  <td>
-                    {key.id === null ? (
-                      <span class="text">{key.name}</span>
-                    ) : (
-                      <button
-                        type="button"
-                        class="text link"
-                        aria-current={key.id === chosen}
-                        onClick={() => choose(key)}
-                      >
-                        {key.name}
-                      </button>
-                    )}
-                  </td>
-                  <td class="number">{countText(key.version)}</td>
-                  <td class="number">{key.modRevision}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+    <ListPage navigation={navigation} noun="keys" next={list?.next ?? null}>
+      <Freshness answer={answer} what="keys" />
+      {list !== null && (
+        <p class="aside">
+          <span role="status">{amountText(list.keys.length, "key", list.next !== null)}</span> at
+          revision {list.revision}
+          {list.isOutdated && ", from one member: without a leader this may be outdated"}
+        </p>
       )}
-      <p class="buttons">
-        {after !== null && (
-          <button type="button" onClick={() => setAfter(null)}>
-            First keys
-          </button>
-        )}
-        {next !== null && (
-          <button type="button" onClick={() => setAfter(next)}>
-            More keys
-          </button>
-        )}
-      </p>
+      {list !== null && list.keys.length > 0 && (
+        <Table numbers={["Version", "Revision"]}>
+          {list.keys.map((key) => (
+            <tr key={key.id ?? key.name}>
+              <td>
+                <KeyButton navigation={navigation} item={key} />
+              </td>
+              <td class="number">{countText(key.version)}</td>
+              <td class="number">{key.modRevision}</td>
+            </tr>
+          ))}
+        </Table>
+      )}
+    </ListPage>
+  );
+}
+
+/** Lists the keys that were deleted last. Each one opens at its last value. */
+export function DeletedTable({ navigation }: { readonly navigation: Navigation }): JSX.Element {
+  const { prefix, revision } = navigation.place;
+  const answer = useAnswer<DeletedKeys>(questionOf("deleted", { prefix, revision }));
+  const { value: list } = answer;
+  return (
+    <ListPage navigation={navigation} noun="keys" next={null}>
+      <Freshness answer={answer} what="deleted keys" />
+      {list !== null && (
+        <p class="aside" role="status">
+          {amountText(list.keys.length, "deleted key", list.hasMore)} since the last compaction.
+          {list.hasMore && " Enter a longer prefix or an earlier revision to find the others."}
+        </p>
+      )}
+      {list !== null && list.keys.length > 0 && (
+        <Table numbers={["Deleted at"]}>
+          {list.keys.map((key) => (
+            <tr key={key.id ?? key.name}>
+              <td>
+                <KeyButton navigation={navigation} item={key} at={String(key.revision - 1)} />
+              </td>
+              <td class="number">{key.revision}</td>
+            </tr>
+          ))}
+        </Table>
+      )}
+    </ListPage>
+  );
+}
+
+function Table({
+  numbers,
+  children,
+}: {
+  /** The headings of the columns after the key. */
+  readonly numbers: readonly string[];
+  readonly children: ComponentChildren;
+}): JSX.Element {
+  return (
+    <div class="scroll">
+      <table class="keys">
+        <thead>
+          <tr>
+            <th scope="col">Key</th>
+            {numbers.map((heading) => (
+              <th key={heading} scope="col" class="number">
+                {heading}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>{children}</tbody>
+      </table>
     </div>
   );
 }

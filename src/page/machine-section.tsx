@@ -1,11 +1,17 @@
 import { Fragment, type JSX } from "preact";
 import type { LiveCall, LiveMachine } from "../cli/raftctl/live/live-state.ts";
+import { type Seen, StateSection } from "./freshness.tsx";
 
 /** Shows the version of a custom state machine's rules, its timers, its indexes and its calls. */
-export function MachineSection({ machine }: { readonly machine: LiveMachine }): JSX.Element {
+export function MachineSection({
+  machine,
+  seen,
+}: {
+  readonly machine: LiveMachine;
+  readonly seen: Seen;
+}): JSX.Element {
   return (
-    <section aria-labelledby="machine">
-      <h2 id="machine">State machine</h2>
+    <StateSection id="machine" title="State machine" seen={seen}>
       <dl class="facts">
         {machine.facts.map(({ name, text }) => (
           <Fragment key={name}>
@@ -19,7 +25,7 @@ export function MachineSection({ machine }: { readonly machine: LiveMachine }): 
       {machine.hasRows === false && (
         <p class="aside">It stores its data in a format of its own. Read it with its queries.</p>
       )}
-    </section>
+    </StateSection>
   );
 }
 

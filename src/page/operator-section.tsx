@@ -3,6 +3,7 @@ import type { LiveCondition, OperatorState } from "../cli/raftctl/live/live-stat
 import { momentText } from "./format.ts";
 import { Sentence } from "./sentence.tsx";
 import { Sign } from "./sign.tsx";
+import { type Seen, StateSection } from "./freshness.tsx";
 
 /**
  * Shows what the operator is doing or waiting for, and the status conditions of the cluster's
@@ -10,81 +11,71 @@ import { Sign } from "./sign.tsx";
  */
 export function OperatorSection({
   operator,
+  seen,
+}: {
+  readonly operator: OperatorState;
+  readonly seen: Seen;
+}): JSX.Element {
+  const { conditions } = operator;
+  return (
+    <StateSection id="operator" title="Operator" seen={seen}>
+      {conditions.length === 0 ? (
+        <p class="aside">No operator reports on this cluster now.</p>
+      ) : (
+        <>
+          <Summary operator={operator} nowMs={seen.unixMs} />
+          <details>
+            <summary>All conditions</summary>
+            <Conditions conditions={conditions} nowMs={seen.unixMs} />
+          </details>
+        </>
+      )}
+    </StateSection>
+  );
+}
+
+/** Lists the problems first. Conditions that have the same message share an item. */
+function Summary({
+  operator: { doing, conditions },
   nowMs,
 }: {
   readonly operator: OperatorState;
   readonly nowMs: number;
 }): JSX.Element {
-  const { doing, conditions } = operator;
-  return (
-    <section aria-labelledby="operator">
-      <h2 id="operator">Operator</h2>
-      {conditions.length === 0 ? (
-        <p class="aside">No operator reports on this cluster now.</p>
-      ) : (
-        <>
-          <Summary doing={doing} concerns={concernsBeside(doing, conditions)} nowMs={nowMs} />
-          <details>
-            <summary>All conditions</summary>
-            <Conditions conditions={conditions} nowMs={nowMs} />
-          </details>
-        </>
-      )}
-    </section>
+  const concerns = ["problem", "notice"].flatMap((kind) =>
+    conditions.filter(({ concern }) => concern === kind),
   );
-}
-
-/**
- * Returns the status conditions that need attention, leaving out those whose message is already
- * shown, either as `doing` (the operator's current activity) or by an earlier condition.
- */
-function concernsBeside(
-  doing: string,
-  conditions: readonly LiveCondition[],
-): readonly LiveCondition[] {
-  const shown = new Set([doing]);
-  return conditions.filter(({ isConcern, message }) => {
-    const isNew = isConcern && !shown.has(message);
-    shown.add(message);
-    return isNew;
-  });
-}
-
-function Summary({
-  doing,
-  concerns,
-  nowMs,
-}: {
-  readonly doing: string;
-  readonly concerns: readonly LiveCondition[];
-  readonly nowMs: number;
-}): JSX.Element {
+  const firsts = concerns.filter(
+    (one) => one === concerns.find(({ message }) => message === one.message),
+  );
+  const namesOf = ({ message }: LiveCondition): string =>
+    concerns
+      .filter((one) => one.message === message)
+      .map(({ type, status }) => `${type} is ${status}`)
+      .join(", ");
   return (
     <ul class="concerns">
-      {doing !== "" && (
+      {firsts.map((first) => (
+        <li key={first.type} class={first.concern === "problem" ? "broken" : ""}>
+          <Sign kind={first.concern === "problem" ? "bad" : "waiting"} />
+          <span>
+            <strong>{namesOf(first)}:</strong> <Sentence text={first.message} />{" "}
+            <span class="aside">since {momentText(Date.parse(first.since), nowMs)}</span>
+          </span>
+        </li>
+      ))}
+      {doing !== "" && !firsts.some(({ message }) => message === doing) && (
         <li>
           <Sign kind="waiting" />
           <Sentence text={doing} />
         </li>
       )}
-      {doing === "" && concerns.length === 0 && (
+      {doing === "" && firsts.length === 0 && (
         <li>
           <Sign kind="good" />
           <span>Nothing to do: the cluster runs as specified.</span>
         </li>
       )}
-      {concerns.map(({ type, status, message, since }) => (
-        <li key={type}>
-          <Sign kind="waiting" />
-          <span>
-            <strong>
-              {type} is {status}:
-            </strong>{" "}
-            <Sentence text={message} />{" "}
-            <span class="aside">since {momentText(Date.parse(since), nowMs)}</span>
-          </span>
-        </li>
-      ))}
     </ul>
   );
 }

@@ -1,145 +1,88 @@
-import { useEffect, useRef, useState } from "preact/hooks";
 import type { JSX } from "preact";
 import type { RowList } from "../cli/raftctl/live/key-views.ts";
-import { countText } from "./format.ts";
+import { questionOf } from "./ask.ts";
+import { Detail, KeyButton, ListPage, SearchForm, ValueText } from "./browser-parts.tsx";
+import { amountText, countText } from "./format.ts";
+import { Freshness } from "./freshness.tsx";
 import { formatJson } from "./json-text.ts";
-import { questionOf, useAnswer } from "./use-answer.ts";
+import { useAnswer } from "./use-answer.ts";
+import { type Navigation, usePlace } from "./use-place.ts";
 
 const PREVIEW_LENGTH = 200;
 
-type Row = RowList["rows"][number];
-
 /** The read-only browser for the rows of a custom state machine. */
 export function RowSection(): JSX.Element {
-  const [typed, setTyped] = useState("");
-  // Counting the searches makes the same search read the rows again.
-  const [search, setSearch] = useState({ prefix: "", times: 0 });
+  const navigation = usePlace();
+  const { prefix, start, key } = navigation.place;
   return (
     <section aria-labelledby="rows">
       <h2 id="rows">Rows</h2>
-      <form
-        onSubmit={(event) => {
-          event.preventDefault();
-          setSearch({ prefix: typed, times: search.times + 1 });
-        }}
-      >
-        <label>
-          Begin with
-          <input
-            type="text"
-            value={typed}
-            autocomplete="off"
-            autocapitalize="off"
-            spellcheck={false}
-            onInput={(event) => setTyped(event.currentTarget.value)}
-          />
-        </label>
-        <button type="submit">Show rows</button>
-      </form>
-      <RowPages key={search.times} prefix={search.prefix} />
+      <SearchForm navigation={navigation} noun="rows" />
+      <div class="browser">
+        <RowTable key={JSON.stringify([prefix, start])} navigation={navigation} />
+        {key !== null && <RowDetail key={`row ${key}`} id={key} navigation={navigation} />}
+      </div>
     </section>
   );
 }
 
-function RowPages({ prefix }: { readonly prefix: string }): JSX.Element {
-  const [start, setStart] = useState<string | null>(null);
-  const [chosenKey, setChosenKey] = useState<string | null>(null);
+function RowTable({ navigation }: { readonly navigation: Navigation }): JSX.Element {
+  const { prefix, start } = navigation.place;
   const answer = useAnswer<RowList>(questionOf("rows", { prefix, start }));
-  switch (answer.kind) {
-    case "waiting":
-      return <p class="aside">Reading rows…</p>;
-    case "problem":
-      return (
-        <p class="failure" role="alert">
-          {answer.sentence}
-        </p>
-      );
-    case "answered":
-  }
-  const { member, rows, next } = answer.value;
-  const chosen = rows.find(({ key }) => key === chosenKey);
-  const count = `${countText(rows.length)}${next === null ? "" : " or more"}`;
+  const { value: list } = answer;
   return (
-    <div class="browser">
-      <div class="list">
+    <ListPage navigation={navigation} noun="rows" next={list?.next ?? null}>
+      <Freshness answer={answer} what="rows" />
+      {list !== null && (
         <p class="aside" role="status">
-          {rows.length === 0 ? "No row" : `${count} row${count === "1" ? "" : "s"}`} on {member}
+          {amountText(list.rows.length, "row", list.next !== null)} on {list.member}
         </p>
-        {rows.length > 0 && (
-          <RowTable key={rows[0]?.key} rows={rows} chosen={chosenKey} choose={setChosenKey} />
-        )}
-        <p class="buttons">
-          {start !== null && (
-            <button type="button" onClick={() => setStart(null)}>
-              First rows
-            </button>
-          )}
-          {next !== null && (
-            <button type="button" onClick={() => setStart(next)}>
-              More rows
-            </button>
-          )}
-        </p>
-      </div>
-      {chosen !== undefined && <RowDetail key={chosen.key} row={chosen} />}
-    </div>
+      )}
+      {list !== null && list.rows.length > 0 && (
+        <div class="scroll">
+          <table class="rows">
+            <thead>
+              <tr>
+                <th scope="col">Key</th>
+                <th scope="col">Value</th>
+              </tr>
+            </thead>
+            <tbody>
+              {list.rows.map(({ key, value }) => (
+                <tr key={key}>
+                  <td>
+                    <KeyButton navigation={navigation} item={{ id: key, name: nameOf(key) }} />
+                  </td>
+                  <td class="preview">{value.slice(0, PREVIEW_LENGTH)}</td>
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        </div>
+      )}
+    </ListPage>
   );
 }
 
-function RowTable({
-  rows,
-  chosen,
-  choose,
+function RowDetail({
+  id,
+  navigation,
 }: {
-  readonly rows: readonly Row[];
-  readonly chosen: string | null;
-  readonly choose: (key: string) => void;
+  readonly id: string;
+  readonly navigation: Navigation;
 }): JSX.Element {
+  const answer = useAnswer<RowList>(questionOf("rows", { start: id, one: "" }));
+  const { value: list, trouble } = answer;
+  const row = list?.rows.find(({ key }) => key === id);
   return (
-    <div class="scroll">
-      <table class="rows">
-        <thead>
-          <tr>
-            <th scope="col">Key</th>
-            <th scope="col">Value</th>
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map(({ key, value }) => (
-            <tr key={key}>
-              <td>
-                <button
-                  type="button"
-                  class="text link"
-                  aria-current={key === chosen}
-                  onClick={() => choose(key)}
-                >
-                  {nameOf(key)}
-                </button>
-              </td>
-              <td class="preview">{value.slice(0, PREVIEW_LENGTH)}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
-  );
-}
-
-function RowDetail({ row: { key, value, isCut } }: { readonly row: Row }): JSX.Element {
-  const article = useRef<HTMLElement>(null);
-  // On a narrow screen, the details are below the list of rows.
-  useEffect(() => article.current?.scrollIntoView({ block: "nearest" }), []);
-  return (
-    <article ref={article} aria-labelledby="row">
-      <h3 id="row" class="text">
-        {nameOf(key)}
-      </h3>
-      <pre tabIndex={0} role="region" aria-label="Value">
-        {formatJson(value) ?? value}
-      </pre>
-      {isCut && <p class="aside">These are the first {countText(value.length)} characters.</p>}
-    </article>
+    <Detail navigation={navigation} name={nameOf(id)} isLoaded={(list ?? trouble) !== null}>
+      <Freshness answer={answer} what="row" />
+      {list !== null && row === undefined && <p class="aside">This row does not exist.</p>}
+      {row !== undefined && <ValueText text={formatJson(row.value) ?? row.value} />}
+      {row?.isCut === true && (
+        <p class="aside">These are the first {countText(row.value.length)} characters.</p>
+      )}
+    </Detail>
   );
 }
 

@@ -1,36 +1,21 @@
-import { useEffect, useState } from "preact/hooks";
 import type { JSX } from "preact";
 import type { UsagePage, UsageTable } from "../cli/raftctl/top/usage-tables.ts";
 import { countText } from "./format.ts";
 import { useAnswer } from "./use-answer.ts";
-
-const PAUSE_MS = 2000;
+import { questionOf } from "./ask.ts";
+import { Freshness } from "./freshness.tsx";
 
 /** Shows the users and key prefixes that use the cluster most, as `raftctl top` does. */
 export function UsageSection(): JSX.Element {
-  const [round, setRound] = useState(0);
-  const answer = useAnswer<UsagePage>(`usage?round=${round}`);
-  useEffect(() => {
-    // Measuring costs the members some work, so a tab that nobody sees does not ask.
-    const timer = setInterval(() => {
-      if (answer.kind !== "waiting" && !document.hidden) {
-        clearInterval(timer);
-        setRound((last) => last + 1);
-      }
-    }, PAUSE_MS);
-    return () => clearInterval(timer);
-  }, [answer]);
-  const { tables, problems } =
-    answer.kind === "answered"
-      ? answer.value
-      : { tables: [], problems: [answer.kind === "waiting" ? "Measuring…" : answer.sentence] };
+  const answer = useAnswer<UsagePage>(questionOf("usage"));
+  const { tables = [], problems = [] } = answer.value ?? {};
   return (
     <section aria-labelledby="usage">
       <h2 id="usage">Usage</h2>
+      <Freshness answer={answer} what="usage" />
       {problems.map((problem) => (
         <p key={problem} class="aside text">
-          {tables.length > 0 && "Incomplete: "}
-          {problem}
+          Incomplete: {problem}
         </p>
       ))}
       {tables.map((table) => (

@@ -62,7 +62,7 @@ import {
 import { type NodeCondition, Readiness, runningCondition } from "./readiness.ts";
 import { type RecoverableStorage, recoverStorage } from "./identity/recover-storage.ts";
 import { ABANDONED, checkGivingUp, whyNotRecovered } from "./identity/recovery-refusal.ts";
-import { quotaBytesOf, spaceShortageOf, spareBytesOf } from "./space-status.ts";
+import { diskLimitOf, quotaBytesOf, spaceShortageOf, spareBytesOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 import { OwnerSettings } from "./settings/owner-settings.ts";
 
@@ -249,6 +249,7 @@ export class NodeProcess implements ProcessControl {
       node: this.#assigned?.node.status() ?? null,
       readiness: this.#readiness.check(),
       diskBytes: this.#storage.usage().diskBytes,
+      diskLimitBytes: diskLimitOf(this.#storage),
       spaceShortage: spaceShortageOf(this.#storage),
       quotaBytes: quotaBytesOf(this.#storage),
       spareBytes: spareBytesOf(this.#storage),

@@ -121,7 +121,7 @@ export function declareOptions(option: DeclareOption) {
         name: "listen-http",
         placeholder: "HOST:PORT",
         default: "[::]:2381",
-        help: "address for probes and scrapers, which serves /metrics, /health, /livez, /readyz and /version",
+        help: "address for probes and scrapers, which serves /metrics, /health, /livez, /readyz, /status and /version",
         parse: hostPort({ portMin: 0 }),
       }),
       admin: option({

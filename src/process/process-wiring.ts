@@ -45,6 +45,8 @@ import { createRangeBudgets } from "./memory/range-budgets.ts";
 import { ownNames } from "./ports/own-names.ts";
 import type { Readiness } from "./readiness.ts";
 import { createProcessMetrics, createWatchHubs } from "./service-parts.ts";
+import { publicStatus } from "../api/admin/public-status.ts";
+import { statusOfMember } from "../api/services/admin-service.ts";
 
 /**
  * The share of the memory limit for clients' requests that are not answered yet. Clients' streaming
@@ -264,6 +266,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     }),
     readiness: () => parts.readiness.check(),
     health: host,
+    status: () => publicStatus(statusOfMember(host)),
     version,
     registry,
     etcdRegistry,

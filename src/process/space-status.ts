@@ -19,6 +19,20 @@ export function quotaBytesOf(storage: Storage): number | null {
 }
 
 /**
+ * Returns the database size at which writes will be refused. Unlike the quota, it falls when other
+ * programs fill the same disk. Returns null if there is no limit.
+ */
+export function diskLimitOf(storage: Storage): number | null {
+  const space = storage.space?.();
+  if (space === undefined || !Number.isFinite(space.freeBytes)) {
+    return null;
+  }
+  const reachableBytes =
+    storage.usage().diskBytes + Math.max(0, space.freeBytes - space.marginBytes);
+  return Math.floor(Math.min(quotaBytesOf(storage) ?? Infinity, reachableBytes));
+}
+
+/**
  * A bulk write leaves this multiple of the volume's safety margin (the free space below which
  * writes are refused) unused, so that other clients can continue to write.
  */

@@ -204,7 +204,7 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
   ],
   monitoring: [
     step("alerts", 4, npm("alerts"), ...FOR_TESTS, "prometheus"),
-    step("live page", 3, npm("page-test"), "chromium"),
+    step("live page", 6, npm("page-test"), "chromium"),
   ],
   chaos: [
     step("faults", 4, npm("chaos --minutes 2"), "strace"),
@@ -220,7 +220,7 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
     step("with our own store", 4, npm("e2e --on-raft --only 'the sample:'"), ...FOR_SCENARIOS),
   ],
   "e2e-upgrades": [scenarios("upgrades", 25)],
-  "e2e-manual": [scenarios("manual", 25)],
+  "e2e-manual": [scenarios("manual", 25, "chromium")],
   "e2e-scaling": [scenarios("scaling", 25)],
   "e2e-failures": [scenarios("failures", 25)],
   "e2e-zones": [scenarios("zones", 25)],

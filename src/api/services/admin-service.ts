@@ -28,7 +28,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
 import { toTlsStatus } from "../tls-messages.ts";
 import type { ProcessControl, ProcessStatus } from "../process-control.ts";
-import type { ServiceRegistration } from "../service-environment.ts";
+import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
 import { toRaftStatus } from "../status.ts";
 import { tokenId } from "../../utils/accepted-tokens.ts";
 import type { AdminTokens, TokenSet } from "../admin-token.ts";
@@ -39,6 +39,18 @@ export interface AdminServiceOptions {
   /** The peer address to use if a Bootstrap request has none, or null if the option is not set. */
   readonly advertisePeerAddress: string | null;
   readonly requestBytesMax?: number;
+}
+
+interface AdminServiceDependencies {
+  readonly control: ProcessControl;
+  readonly access: NodeAccess;
+  /** If this is omitted, the status has no information about integrity checks. */
+  readonly integrity?: Pick<IntegrityPort, "status">;
+  /** If this is omitted, the status has no information about a custom state machine. */
+  readonly customMachine?: () => Pick<MachinePort, "status"> | null;
+  /** If this is omitted, the status has no information about rotations. */
+  readonly adminToken?: Pick<AdminTokens, "tokens">;
+  readonly memberAuth?: MemberAuth | undefined;
 }
 
 const NODE_STATES = {
@@ -63,41 +75,34 @@ const PACES = {
 
 export const registration: ServiceRegistration = {
   port: "admin",
-  create: (environment) =>
-    createAdminService(
-      {
-        version: environment.version,
-        formatVersions: FORMAT_VERSIONS,
-        advertisePeerAddress: environment.advertisePeerAddress,
-        requestBytesMax: environment.requestBytesMax,
-      },
-      {
-        control: environment.control,
-        access: environment,
-        integrity: environment.integrity,
-        customMachine: environment.customMachine,
-        adminToken: environment.adminToken,
-        memberAuth: environment.memberAuth,
-      },
-    ),
+  create: (environment) => createAdminService(...partsOf(environment)),
 };
+
+function partsOf(environment: ServiceEnvironment): [AdminServiceOptions, AdminServiceDependencies] {
+  return [
+    {
+      version: environment.version,
+      formatVersions: FORMAT_VERSIONS,
+      advertisePeerAddress: environment.advertisePeerAddress,
+      requestBytesMax: environment.requestBytesMax,
+    },
+    {
+      control: environment.control,
+      access: environment,
+      integrity: environment.integrity,
+      customMachine: environment.customMachine,
+      adminToken: environment.adminToken,
+      memberAuth: environment.memberAuth,
+    },
+  ];
+}
 
 /** The service `raft.v1.Admin`. */
 export function createAdminService(
   options: AdminServiceOptions,
-  dependencies: {
-    readonly control: ProcessControl;
-    readonly access: NodeAccess;
-    /** If this is omitted, the status has no information about integrity checks. */
-    readonly integrity?: Pick<IntegrityPort, "status">;
-    /** If this is omitted, the status has no information about a custom state machine. */
-    readonly customMachine?: () => Pick<MachinePort, "status"> | null;
-    /** If this is omitted, the status has no information about rotations. */
-    readonly adminToken?: Pick<AdminTokens, "tokens">;
-    readonly memberAuth?: MemberAuth | undefined;
-  },
+  dependencies: AdminServiceDependencies,
 ): RpcService {
-  const { control, integrity, adminToken } = dependencies;
+  const { control } = dependencies;
   const bootstrap = async (request: raft.v1.BootstrapRequest): Promise<object> => {
     const identity = checkIdentityRequest(request);
     const address = request.peerAddress === "" ? options.advertisePeerAddress : request.peerAddress;
@@ -121,25 +126,7 @@ export function createAdminService(
     methods: [
       unaryMethod(ADMIN.Status, async (request) => {
         await control.configure(decodeSettings(request));
-        const status = control.status();
-        const checks = status.identity.kind === "assigned" ? integrity?.status() : undefined;
-        const machine = dependencies.customMachine?.()?.status();
-        return {
-          ...toStatusResponse(status, options),
-          ...(machine && {
-            machine: {
-              ...machine,
-              writeDifferences: [...machine.writeDifferences],
-              indexes: [...machine.indexes],
-              calls: machine.calls.map((call) => ({ ...call, outcomes: [...call.outcomes] })),
-            },
-          }),
-          ...(checks === undefined ? {} : { integrity: toIntegrityMessage(checks) }),
-          memberAuth: dependencies.memberAuth
-            ? toMemberAuthStatus(dependencies.memberAuth.status())
-            : null,
-          credentials: adminToken ? toCredentialsStatus(adminToken.tokens(), status) : null,
-        };
+        return describeMember(options, dependencies);
       }),
       unaryMethod(ADMIN.Bootstrap, bootstrap),
       unaryMethod(ADMIN.Join, join),
@@ -165,6 +152,37 @@ export function createAdminService(
   };
 }
 
+/** Returns the member's whole status, as the admin port reports it. */
+export function statusOfMember(environment: ServiceEnvironment): raft.v1.StatusResponse.$Shape {
+  return describeMember(...partsOf(environment));
+}
+
+function describeMember(
+  options: AdminServiceOptions,
+  dependencies: AdminServiceDependencies,
+): raft.v1.StatusResponse.$Shape {
+  const { control, integrity, adminToken } = dependencies;
+  const status = control.status();
+  const checks = status.identity.kind === "assigned" ? integrity?.status() : undefined;
+  const machine = dependencies.customMachine?.()?.status();
+  return {
+    ...toStatusResponse(status, options),
+    ...(machine && {
+      machine: {
+        ...machine,
+        writeDifferences: [...machine.writeDifferences],
+        indexes: [...machine.indexes],
+        calls: machine.calls.map((call) => ({ ...call, outcomes: [...call.outcomes] })),
+      },
+    }),
+    ...(checks === undefined ? {} : { integrity: toIntegrityMessage(checks) }),
+    memberAuth: dependencies.memberAuth
+      ? toMemberAuthStatus(dependencies.memberAuth.status())
+      : null,
+    credentials: adminToken ? toCredentialsStatus(adminToken.tokens(), status) : null,
+  };
+}
+
 function toStatusResponse(
   status: ProcessStatus,
   options: AdminServiceOptions,
@@ -182,6 +200,7 @@ function toStatusResponse(
     ready: readiness.ready,
     notReadyReason: readiness.ready ? "" : readiness.reason,
     diskBytes: status.diskBytes,
+    diskLimitBytes: status.diskLimitBytes ?? 0,
     spaceShortage: status.spaceShortage ?? "",
     historyBounds: status.historyBounds,
     metricsKey: status.metricsKey ?? "",

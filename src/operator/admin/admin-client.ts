@@ -124,6 +124,8 @@ export type NodeStatus =
       readonly spaceShortage: string;
       /** The size of the node's files. It is absent if the node has no disk. */
       readonly diskBytes?: number;
+      /** The size of its files at which the node refuses writes. It is absent if unknown. */
+      readonly diskLimitBytes?: number;
       /** The disk format that the cluster uses. It is absent if the node does not report it. */
       readonly formatVersion?: number;
       /** The highest format that this node would switch to, given its release and its limit. */
@@ -706,6 +708,7 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     ...(answer.holdsClients ? { holdsClients: true } : {}),
     spaceShortage: answer.spaceShortage,
     ...(answer.diskBytes === 0 ? {} : { diskBytes: number("disk_bytes", answer.diskBytes) }),
+    ...(answer.diskLimitBytes === 0 ? {} : { diskLimitBytes: answer.diskLimitBytes }),
     ...(answer.formatVersionUsed === 0 ? {} : { formatVersion: answer.formatVersionUsed }),
     formatVersionMax: answer.formatVersionMax,
     formatAllowed: Math.min(answer.formatVersionMax, answer.formatVersionLimit || Infinity),

@@ -34,12 +34,14 @@ export interface HttpServerDependencies {
   /** The health checks that `/livez` and `/readyz` run. */
   readonly checks: Checks;
   readonly version: () => Readonly<Record<string, unknown>>;
+  /** Returns the part of the member's status that needs no login. */
+  readonly status: () => object;
   readonly openFiles?: OpenFilesWatch | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Serves `/metrics`, `/version`, and etcd's health endpoints `/health`, `/livez` and `/readyz`. */
+/** Serves `/metrics`, `/status`, `/version`, and etcd's `/health`, `/livez` and `/readyz`. */
 export class HttpServer {
   readonly #options: HttpServerOptions;
   readonly #dependencies: HttpServerDependencies;
@@ -121,17 +123,16 @@ export class HttpServer {
   }
 
   async #page(url: URL): Promise<Page> {
-    const { etcdRegistry, version } = this.#dependencies;
+    const { etcdRegistry, version, status } = this.#dependencies;
     const healthPage = findHealthPage(url, this.#dependencies);
     if (healthPage !== null) {
       return await healthPage();
     }
     switch (url.pathname) {
       case "/version":
-        return {
-          head: { status: 200, fields: { "content-type": "application/json" } },
-          body: `${JSON.stringify(version())}\n`,
-        };
+        return jsonPage(version());
+      case "/status":
+        return jsonPage(status());
       case "/metrics": {
         // A scraper asks for the metrics under etcd's names with `?names=etcd`.
         const isForEtcd = url.searchParams.get("names") === "etcd";
@@ -144,10 +145,15 @@ export class HttpServer {
       default:
         return textPage(
           404,
-          "not found: this port serves /metrics, /health, /livez, /readyz and /version",
+          "not found: this port serves /metrics, /health, /livez, /readyz, /status and /version",
         );
     }
   }
+}
+
+function jsonPage(value: object): Page {
+  const head = { status: 200, fields: { "content-type": "application/json" } };
+  return { head, body: `${JSON.stringify(value)}\n` };
 }
 
 function textPage(

@@ -42,6 +42,8 @@ export interface PortsDependencies {
   readonly health: HealthAccess & TokenHolder;
   readonly readiness: () => ReadinessResult;
   readonly version: string;
+  /** Returns the part of the member's status that needs no login. */
+  readonly status: () => object;
   readonly registry: Registry;
   /** The node's metrics plus those with etcd's names. */
   readonly etcdRegistry: Registry;
@@ -195,6 +197,7 @@ export class Ports {
         health: dependencies.health,
         checks: probeChecks(dependencies.health, dependencies.readiness),
         version: () => ({ version: dependencies.version, node: process.version }),
+        status: dependencies.status,
         openFiles,
         clock: dependencies.clock,
         logger: dependencies.logger,

@@ -67,7 +67,7 @@ describe("raftctl local", () => {
     const status = await raftctl.run("status", PATIENT);
     expect(status.code).toBe(0);
     expect(status.stdout).toMatch(/^it: 1 of 1 voter ready, it-0 leads in term \d+$/m);
-    expect(status.stdout).toMatch(/^ +1 +it-0 +Leader +\d+ +\d+ +\d+ +0 +ready$/m);
+    expect(status.stdout).toMatch(/^ +1 +it-0 +Leader +\d+ +\d+ +\d+ +0 +\d+% +ready$/m);
     // This table shows what the operator saw last, which may be the restart.
     await eventually(async () => {
       const shown = await raftctl.run("local", "get");

@@ -13,6 +13,7 @@ import {
 } from "./scenarios/continuous-backup.ts";
 import { CONTROL_PLANE_PAGE } from "./scenarios/control-plane-page.ts";
 import { COORDINATOR, TUTORIAL_PAGE } from "./scenarios/coordinator.ts";
+import { DASHBOARD_IN_TROUBLE } from "./scenarios/dashboard-trouble.ts";
 import { CREDENTIAL_ROTATION } from "./scenarios/credential-rotation.ts";
 import { DAMAGED_MEMBER } from "./scenarios/damaged-member.ts";
 import { DEAD_MACHINE } from "./scenarios/dead-machine.ts";
@@ -133,6 +134,7 @@ export const SCENARIO_GROUPS: Readonly<Record<string, readonly Scenario[]>> = {
     RESOURCES_POLICY,
     MANIFEST_FILES,
     LIVE_PAGE,
+    DASHBOARD_IN_TROUBLE,
     SNAPSHOTS,
     CONTROL_PLANE_PAGE,
     MANUAL,

@@ -1,6 +1,12 @@
 import { delimiter, join } from "node:path";
 import axe from "axe-core";
-import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
+import {
+  type Browser,
+  type BrowserContext,
+  chromium,
+  type Locator,
+  type Page,
+} from "playwright-core";
 import { isProgram } from "../../../scripts/release/programs.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
 
@@ -58,7 +64,7 @@ export async function openWatched(
     dialog.dismiss().catch(() => undefined);
   });
   page.on("request", (request) => {
-    if (!request.url().startsWith(address)) {
+    if (new URL(request.url()).origin !== new URL(address).origin) {
       faults.push(`a request to ${request.url()}`);
     }
   });
@@ -69,6 +75,19 @@ export async function openWatched(
 export async function chooseKey(page: Page, name: string): Promise<void> {
   await page.getByRole("button", { name, exact: true }).click();
   await page.getByRole("heading", { name, exact: true }).waitFor();
+}
+
+export async function untilFocusIs(page: Page, element: Locator): Promise<void> {
+  await element.and(page.locator(":focus")).waitFor();
+}
+
+/** Returns the elements that reach beyond their section, unless they can be scrolled in it. */
+export async function findOverflows(page: Page): Promise<readonly string[]> {
+  return await page.evaluate(
+    `[...document.querySelectorAll("html, section, .notice, .scroll, pre")]
+      .filter((element) => element.scrollWidth > element.clientWidth)
+      .map((element) => element.tagName + ": " + element.textContent.slice(0, 40))`,
+  );
 }
 
 /** What axe finds wrong for people who use a keyboard or a screen reader. */

@@ -1,15 +1,18 @@
 import assert from "node:assert/strict";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Browser, Page } from "playwright-core";
+import type { Page } from "playwright-core";
 import { createTempFolder } from "../../support/temp-folder.ts";
-import { findBarriers, openWatched } from "./browser.ts";
+import { findBarriers, findOverflows, openWatched, untilFocusIs } from "./browser.ts";
 import { PageCluster } from "./page-cluster.ts";
+import { buttonOf, sectionOf, type Subject, untilValue } from "./subject.ts";
 
 const ROW_MACHINE = `
 export const version = 3;
 export function apply(command, rows, { now, timers }) {
   if (command === "odd") return rows.put("odd", process.pid);
+  if (command.put) return rows.put(command.put, command.value);
+  if (command.delete) return rows.delete(command.delete);
   for (let at = 100; at < 250; at += 1) rows.put("topic/" + at, { partitions: at, owners: ["ann"] });
   rows.put("group/<img src=x>", { note: "long ".repeat(3000) });
   timers.set("tomorrow", now + 86_400_000, null);
@@ -25,13 +28,8 @@ export const createStateMachine = () => ({
 });
 `;
 
-interface Viewer {
-  readonly browser: Browser;
-  readonly shoot: (page: Page, name: string) => Promise<void>;
-}
-
-export async function showsRows(viewer: Viewer): Promise<string> {
-  await withPage(viewer, ROW_MACHINE, async (page, cluster) => {
+export async function showsRows(subject: Subject): Promise<string> {
+  await withPage(subject, ROW_MACHINE, async (page, cluster) => {
     await cluster.raftctl.succeed("propose", '"fill"');
     await page.getByText("version 3 is in force").waitFor();
     await page.getByText("1 pending, 0 failed").waitFor();
@@ -45,6 +43,16 @@ export async function showsRows(viewer: Viewer): Promise<string> {
     await page.getByText("50 rows on").waitFor();
     await page.getByRole("button", { name: "topic/200" }).click();
     await page.getByRole("region", { name: "Value" }).getByText('"partitions": 200').waitFor();
+    await untilFocusIs(page, sectionOf(page, "Value"));
+    await page.reload();
+    for (const command of [{ put: "topic/200", value: 7 }, { delete: "topic/201" }]) {
+      await buttonOf(page, "topic/201").waitFor();
+      await cluster.raftctl.succeed("propose", JSON.stringify(command));
+    }
+    await untilValue(page, "7");
+    await page.getByText("49 rows on").waitFor();
+    await buttonOf(page, "Previous rows").click();
+    await buttonOf(page, "topic/100").waitFor();
     await cluster.raftctl.succeed("propose", '"odd"');
     await page.getByRole("alert").getByText("have written different rows").waitFor();
     await page
@@ -52,19 +60,17 @@ export async function showsRows(viewer: Viewer): Promise<string> {
       .getByText("different rows")
       .first()
       .waitFor();
-    await viewer.shoot(page, "rows");
+    await subject.shoot(page, "rows");
     await page.setViewportSize({ width: 360, height: 900 });
-    await viewer.shoot(page, "rows-360");
-    assert.ok(
-      Number(await page.evaluate("document.documentElement.scrollWidth - innerWidth")) <= 0,
-    );
+    await subject.shoot(page, "rows-360");
+    assert.deepEqual(await findOverflows(page), []);
   });
-  return "by prefix and in pages, with its version, its timers and writes that differ";
+  return "by prefix, in pages and following changes, with its version, its timers and writes that differ";
 }
 
-export async function showsCalls(viewer: Viewer): Promise<string> {
+export async function showsCalls(subject: Subject): Promise<string> {
   const queue = new URL("../../../samples/job-queue/queue.js", import.meta.url).href;
-  await withPage(viewer, `export { default } from "${queue}";`, async (page, cluster) => {
+  await withPage(subject, `export { default } from "${queue}";`, async (page, cluster) => {
     const row = (name: string) =>
       page.getByRole("region", { name: "Calls" }).getByRole("row", { name });
     await page.getByText("1 ready").waitFor();
@@ -73,23 +79,23 @@ export async function showsCalls(viewer: Viewer): Promise<string> {
     await row("add command")
       .getByText(/^\d+\.\d\d$/)
       .waitFor();
-    await viewer.shoot(page, "calls");
+    await subject.shoot(page, "calls");
   });
   return "with their rates and durations";
 }
 
-export async function showsFullMachine(viewer: Viewer): Promise<string> {
-  await withPage(viewer, FULL_MACHINE, async (page) => {
+export async function showsFullMachine(subject: Subject): Promise<string> {
+  await withPage(subject, FULL_MACHINE, async (page) => {
     await page.getByText("Read it with its queries").waitFor();
     assert.equal(await page.getByRole("heading", { name: /^(Keys|Rows|Usage)$/ }).count(), 0);
     assert.equal(await page.getByRole("alert").count(), 0);
-    await viewer.shoot(page, "full-interface");
+    await subject.shoot(page, "full-interface");
   });
   return "no browser and no error";
 }
 
 async function withPage(
-  { browser }: Viewer,
+  { browser }: Subject,
   source: string,
   check: (page: Page, cluster: PageCluster) => Promise<void>,
 ): Promise<void> {
@@ -105,7 +111,7 @@ async function withPage(
     assert.deepEqual(faults, []);
     await context.close();
   } finally {
-    await cluster.close();
+    await cluster[Symbol.asyncDispose]();
     await rm(folder, { recursive: true, force: true });
   }
 }

@@ -4,7 +4,7 @@ import { createInterface } from "node:readline";
 import { commandOf } from "../../support/programs.ts";
 
 /** `raftctl ui`, as people start it. */
-export class LivePage {
+export class LivePage implements AsyncDisposable {
   readonly address: string;
   readonly #child: ChildProcessByStdio<null, Readable, null>;
 
@@ -16,8 +16,8 @@ export class LivePage {
   static async open(
     environment: NodeJS.ProcessEnv,
     args: readonly string[] = [],
+    [program, ...first]: readonly [string, ...string[]] = commandOf("raftctl"),
   ): Promise<LivePage> {
-    const [program, ...first] = commandOf("raftctl");
     const child = spawn(program, [...first, "ui", "--no-open", ...args], {
       env: environment,
       stdio: ["ignore", "pipe", "inherit"],
@@ -28,6 +28,14 @@ export class LivePage {
     throw new Error("raftctl ui ended without an address");
   }
 
+  signal(signal: NodeJS.Signals): void {
+    this.#child.kill(signal);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
   /** As Ctrl-C does. Returns the exit code. */
   async close(): Promise<number | null> {
     if (this.#child.exitCode !== null) {
@@ -35,6 +43,8 @@ export class LivePage {
     }
     const ended = new Promise<number | null>((resolve) => this.#child.once("exit", resolve));
     this.#child.kill("SIGINT");
+    // A test that has failed may have left the process frozen.
+    this.#child.kill("SIGCONT");
     return await ended;
   }
 }

@@ -1,7 +1,7 @@
 /**
- * `npm run page-test -- [--only WORDS] [--screenshots FOLDER]`: the live page of `raftctl ui` in a
- * real browser, at a local cluster whose members are killed and paused meanwhile. Needs Chromium on
- * the PATH. `--only` takes a part of a claim's name.
+ * `npm run page-test -- [--only WORDS]... [--screenshots FOLDER]`: the dashboard of `raftctl ui` in
+ * a real browser, at a local cluster whose members are killed and paused meanwhile. Needs Chromium
+ * on the PATH. `--only` takes a part of a claim's name.
  *
  * Exit codes: 0, 1 where the page does not keep a promise, 64 wrong option, 69 no Chromium.
  */
@@ -9,7 +9,7 @@ import assert from "node:assert/strict";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import type { Browser, Page } from "playwright-core";
+import type { Page } from "playwright-core";
 import { poll } from "../../support/poll.ts";
 import {
   chooseKey,
@@ -18,10 +18,14 @@ import {
   NO_CHROMIUM,
   openWatched,
   startBrowser,
+  untilFocusIs,
 } from "./browser.ts";
 import { showsCalls, showsFullMachine, showsRows } from "./custom-machines.ts";
 import { PageCluster } from "./page-cluster.ts";
 import { REFUSALS, send } from "./refusals.ts";
+import { BAD_MOMENTS } from "./bad-moments.ts";
+import { KEY_BROWSER } from "./key-browser.ts";
+import { type Claim, sectionOf, type Subject } from "./subject.ts";
 
 const LOOKS = [360, 768, 1440].flatMap((width) =>
   (["light", "dark"] as const).map((colorScheme) => ({ width, colorScheme })),
@@ -32,14 +36,6 @@ const LARGE_BYTES = 2 ** 20;
 const LISTED_KEYS = 20;
 /** More than there are places to go to. */
 const TABS_MAX = 40;
-
-interface Subject {
-  readonly cluster: PageCluster;
-  readonly browser: Browser;
-  readonly address: string;
-  /** Null: none are wanted. */
-  readonly screenshots: string | null;
-}
 
 async function fill(cluster: PageCluster): Promise<void> {
   for (const value of ["one", "two", "three"]) {
@@ -54,16 +50,6 @@ async function fill(cluster: PageCluster): Promise<void> {
   }
 }
 
-async function shoot({ screenshots }: Subject, page: Page, name: string): Promise<void> {
-  if (screenshots !== null) {
-    await page.screenshot({ path: join(screenshots, `${name}.png`), fullPage: true });
-  }
-}
-
-function viewerOf(subject: Subject): Parameters<typeof showsRows>[0] {
-  return { browser: subject.browser, shoot: (page, name) => shoot(subject, page, name) };
-}
-
 async function fitsEveryScreen(subject: Subject): Promise<string> {
   for (const look of LOOKS) {
     const name = `${look.width}-${look.colorScheme}`;
@@ -74,7 +60,7 @@ async function fitsEveryScreen(subject: Subject): Promise<string> {
     await page.getByRole("button", { name: "Revision 2", exact: true }).waitFor();
     await page.getByRole("cell", { name: "listed/", exact: true }).waitFor();
     const excess = await page.evaluate("document.documentElement.scrollWidth - innerWidth");
-    await shoot(subject, page, name);
+    await subject.shoot(page, name);
     assert.deepEqual(await findBarriers(page), [], name);
     assert.ok(Number(excess) <= 0, `${name}: the page is ${String(excess)} pixels too wide`);
     assert.deepEqual(faults, [], name);
@@ -101,7 +87,7 @@ async function showsTextAsText(subject: Subject): Promise<string> {
   await valueIs(String.raw`red\x1b[31m\x00\xe2\x80\xaeback`);
   await chooseKey(page, "large");
   await page.getByText("The first 16 KiB of 1.0 MiB").waitFor();
-  await shoot(subject, page, "large");
+  await subject.shoot(page, "large");
   await page.getByRole("button", { name: "Show all" }).click();
   await page.getByText("The first 16 KiB of 1.0 MiB").waitFor({ state: "detached" });
   assert.equal((await value.textContent())?.length, LARGE_BYTES);
@@ -183,6 +169,7 @@ async function worksByKeyboard(subject: Subject): Promise<string> {
   await page.getByText("1 key at revision").waitFor();
   await tabTo("greeting");
   await page.keyboard.press("Enter");
+  await untilFocusIs(page, sectionOf(page, "Value"));
   await page.getByRole("button", { name: "Revision 2", exact: true }).waitFor();
   await tabTo("Revision 2");
   await page.keyboard.press("Enter");
@@ -228,17 +215,17 @@ async function followsTheCluster(subject: Subject): Promise<string> {
       .waitFor();
     await page.getByRole("button", { name: "Show keys" }).click();
     await page.getByText("without a leader this may be outdated").waitFor();
-    await shoot(subject, page, "no-quorum");
+    await subject.shoot(page, "no-quorum");
     assert.deepEqual(await findBarriers(page), []);
   } finally {
     await cluster.signal(others, "SIGCONT");
   }
   await working.waitFor();
-  await shoot(subject, page, "recovered");
+  await subject.shoot(page, "recovered");
   assert.equal(await cluster.closePage(), 0);
   await page.getByRole("alert").filter({ hasText: "raftctl does not answer" }).waitFor();
   await page.getByRole("heading", { name: "Unknown whether writes work" }).waitFor();
-  await shoot(subject, page, "ended");
+  await subject.shoot(page, "ended");
   await context.close();
   return `${pod} killed, two members paused, raftctl ended`;
 }
@@ -269,23 +256,25 @@ async function showsTenants(subject: Subject): Promise<string> {
   }
   await firstRow("By user").filter({ hasText: "shop2.0 MiB4.0 MiB50%" }).waitFor();
   await firstRow("By key prefix").filter({ hasText: "shop<img src=x>/2.0 MiB" }).waitFor();
-  await shoot(subject, page, "usage");
+  await subject.shoot(page, "usage");
   assert.deepEqual(faults, []);
   await context.close();
   return "a new tenant and its prefix come first, without a reload";
 }
 
 /** The last one ends the page. */
-const CLAIMS: readonly (readonly [string, (subject: Subject) => Promise<string>])[] = [
+const CLAIMS: readonly Claim[] = [
   ["others get nothing", refusesOthers],
   ["it fits every screen", fitsEveryScreen],
   ["all text is shown as text", showsTextAsText],
   ["a list shows that there is more", showsThatThereIsMore],
   ["the keyboard is enough", worksByKeyboard],
   ["it shows who uses the cluster", showsTenants],
-  ["a custom machine shows its rows", (subject) => showsRows(viewerOf(subject))],
-  ["a definition shows its calls", (subject) => showsCalls(viewerOf(subject))],
-  ["a custom machine without rows looks whole", (subject) => showsFullMachine(viewerOf(subject))],
+  ["a custom machine shows its rows", showsRows],
+  ["a definition shows its calls", showsCalls],
+  ["a custom machine without rows looks whole", showsFullMachine],
+  ...KEY_BROWSER,
+  ...BAD_MOMENTS,
   ["it follows the cluster", followsTheCluster],
 ];
 
@@ -294,28 +283,36 @@ async function main(
   { claims, screenshots }: { readonly claims: typeof CLAIMS; readonly screenshots: string | null },
 ): Promise<void> {
   await (screenshots === null ? undefined : mkdir(screenshots, { recursive: true }));
-  const cluster = await PageCluster.start("page");
-  try {
-    await fill(cluster);
-    const address = await cluster.openPage();
-    const browser = await startBrowser(chromium);
-    try {
-      for (const [claim, check] of claims) {
-        const fact = await check({ cluster, browser, address, screenshots });
-        console.log(`passed  ${claim}: ${fact}`);
-      }
-    } finally {
-      await browser.close();
+  const shoot = async (page: Page, name: string): Promise<void> => {
+    if (screenshots !== null) {
+      await page.screenshot({ path: join(screenshots, `${name}.png`), fullPage: true });
     }
-  } finally {
-    await cluster.close();
+  };
+  await using cluster = await PageCluster.start("page");
+  await fill(cluster);
+  const address = await cluster.openPage();
+  await using browser = await startBrowser(chromium);
+  for (const [at, [claim, check]] of claims.entries()) {
+    await cluster.untilReady();
+    try {
+      console.log(`passed  ${claim}: ${await check({ cluster, browser, address, shoot })}`);
+    } catch (error) {
+      console.error(`FAILED  ${claim}:`, error);
+      process.exitCode = 1;
+      const page = browser.contexts().at(-1)?.pages().at(-1);
+      await (page && shoot(page, `failed-${at}`));
+    }
+    await Promise.all(browser.contexts().map((context) => context.close()));
   }
 }
 
 const { values } = parseArgs({
-  options: { only: { type: "string", default: "" }, screenshots: { type: "string" } },
+  options: {
+    only: { type: "string", multiple: true, default: [""] },
+    screenshots: { type: "string" },
+  },
 });
-const claims = CLAIMS.filter(([claim]) => claim.includes(values.only));
+const claims = CLAIMS.filter(([claim]) => values.only.some((words) => claim.includes(words)));
 const chromium = findChromium();
 if (claims.length === 0) {
   console.error(`page-test: no claim has ${JSON.stringify(values.only)} in its name`);

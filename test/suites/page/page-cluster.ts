@@ -1,7 +1,4 @@
 import assert from "node:assert/strict";
-import { writeFile } from "node:fs/promises";
-import { join } from "node:path";
-import { EXIT_CODE } from "../../../src/cli/exit-codes.ts";
 import {
   adminEndpoints,
   clientEndpoints,
@@ -13,15 +10,18 @@ import { commandOf, programEnvironment } from "../../support/programs.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
 import { addTenant, UserClient } from "../../support/user-client.ts";
 import { LivePage } from "./live-page.ts";
-
-/** The exit codes of a write that an election or a timeout has interrupted. */
-const INTERRUPTED: ReadonlySet<unknown> = new Set([EXIT_CODE.unavailable, EXIT_CODE.temporary]);
+import { RpcError } from "../../../src/grpc/rpc-error.ts";
+import type { ClientMethod } from "../../../src/grpc/unary-client.ts";
+import { call } from "../../../src/operator/admin/admin-client.ts";
+import { readToken } from "../../../src/operator/local-host/local-host.ts";
+import { WAIT_MAX_MS } from "../../support/patience.ts";
+import { OUTAGE_CODES } from "../../../src/etcd-client/call-failure.ts";
 
 /**
- * A local cluster of three members and its live page. The cluster has no manifest and therefore the
- * real election timers, because the page must show a failover.
+ * A local cluster and its dashboard. Without a `spec`, the cluster has no manifest and therefore
+ * the real election timers, because the page must show a failover.
  */
-export class PageCluster {
+export class PageCluster implements AsyncDisposable {
   readonly raftctl: RaftctlProcess;
   readonly #name: string;
   #page: LivePage | null = null;
@@ -31,10 +31,16 @@ export class PageCluster {
     this.#name = name;
   }
 
-  static async start(name: string, options: readonly string[] = []): Promise<PageCluster> {
-    const raftctl = await RaftctlProcess.open();
+  /** A cluster with a `spec` must have the name `it`. */
+  static async start(
+    name: string,
+    options: readonly string[] = [],
+    spec: string | null = null,
+  ): Promise<PageCluster> {
+    const raftctl = await RaftctlProcess.open(spec ?? "");
+    const which = spec === null ? [name] : ["-f", raftctl.manifest];
     try {
-      await raftctl.succeed("local", "up", name, "--detach", "--timeout=600", ...options);
+      await raftctl.succeed("local", "up", ...which, "--detach", "--timeout=600", ...options);
     } catch (error) {
       await raftctl[Symbol.asyncDispose]();
       throw error;
@@ -44,14 +50,15 @@ export class PageCluster {
 
   /** Repeats the put if it is interrupted, so the key may get the same value twice. */
   async put(key: string, value: string): Promise<void> {
-    // The value goes through the standard input, because it may be large or contain a zero byte.
-    const file = join(this.raftctl.root, "value");
-    await writeFile(file, value);
-    const reading = ["sh", "-c", 'exec "$@" < "$0"', file, ...commandOf("raftctl")] as const;
+    using client = await this.connect();
     await poll(`the put of ${key} is acknowledged`, async () => {
-      const { code, stderr } = await this.raftctl.start(["kv", "put", key], {}, reading).finished;
-      assert.ok(code === 0 || INTERRUPTED.has(code), `raftctl kv put ${key}: ${stderr}`);
-      return code === 0;
+      try {
+        await client.put(key, Buffer.from(value).toString("latin1"));
+        return true;
+      } catch (error) {
+        assert.ok(error instanceof RpcError && OUTAGE_CODES.has(error.code), String(error));
+        return false;
+      }
     });
   }
 
@@ -60,16 +67,47 @@ export class PageCluster {
     await addTenant(endpoint!, { name, limits: { storageBytes } });
   }
 
-  /** Connects to the first member without a login. The caller closes the client. */
-  async connect(): Promise<UserClient> {
+  /** Connects to the first member without a login. */
+  async connect(): Promise<UserClient & Disposable> {
     const [endpoint] = clientEndpoints((await this.raftctl.cluster(this.#name))!);
-    return new UserClient(endpoint!);
+    const client = new UserClient(endpoint!);
+    return Object.assign(client, { [Symbol.dispose]: () => client.close() });
+  }
+
+  /** Calls the client port of the first member with the admin token. */
+  async call<Request>(method: ClientMethod<Request, unknown>, request: Request): Promise<void> {
+    const cluster = (await this.raftctl.cluster(this.#name))!;
+    const target = {
+      address: clientEndpoints(cluster)[0]!,
+      token: (await readToken(cluster.folder))!,
+    };
+    const options = { deadlineMs: WAIT_MAX_MS, signal: new AbortController().signal };
+    await call(target, method, request, options);
   }
 
   /** Serves the live page; returns its address. */
   async openPage(): Promise<string> {
-    this.#page = await LivePage.open(programEnvironment(localEnvironment(this.raftctl.root)));
+    this.#page = await this.openAnotherPage();
     return this.#page.address;
+  }
+
+  /** Starts one more `raftctl ui`, which the caller must dispose. */
+  async openAnotherPage(program = commandOf("raftctl")): Promise<LivePage> {
+    return await LivePage.open(
+      programEnvironment(localEnvironment(this.raftctl.root)),
+      [],
+      program,
+    );
+  }
+
+  /** Stops the processes of members until the result is disposed. */
+  async freeze(members: readonly string[]): Promise<AsyncDisposable> {
+    await this.signal(members, "SIGSTOP");
+    return { [Symbol.asyncDispose]: () => this.signal(members, "SIGCONT") };
+  }
+
+  async untilReady(): Promise<void> {
+    await poll("all members are ready", async () => (await this.raftctl.run("status")).code === 0);
   }
 
   /** Returns the exit code; null if no page is open. */
@@ -96,7 +134,7 @@ export class PageCluster {
     }
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     await using raftctl = this.raftctl;
     await this.closePage();
     await raftctl.succeed("local", "stop", this.#name);

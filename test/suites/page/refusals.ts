@@ -11,8 +11,8 @@ export interface Refusal {
 
 /** Requests that are not from the page or its user. Each gets nothing. */
 export const REFUSALS: readonly Refusal[] = [
-  { name: "without the token", path: "/", status: 404 },
-  { name: "with another token", path: "/AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA/live", status: 404 },
+  { name: "without the token", path: "/state", status: 404 },
+  { name: "with another token", path: "/AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA/state", status: 404 },
   { name: "from another origin", headers: { origin: "http://example.com" }, status: 404 },
   { name: "from another port", headers: { origin: "http://127.0.0.1:1" }, status: 404 },
   { name: "from a page without an origin", headers: { origin: "null" }, status: 404 },

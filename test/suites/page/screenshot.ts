@@ -33,14 +33,9 @@ async function write(client: UserClient): Promise<void> {
 
 async function shoot(cluster: PageCluster, browser: Browser): Promise<void> {
   const { page, faults } = await openWatched(browser, await cluster.openPage(), LOOK);
-  const client = await cluster.connect();
-  try {
-    await write(client);
-  } finally {
-    client.close();
-  }
+  using client = await cluster.connect();
+  await write(client);
   await page.getByRole("heading", { name: "Writes work" }).waitFor();
-  await page.getByRole("button", { name: "Show keys" }).click();
   await chooseKey(page, SHOWN_KEY);
   await page.getByRole("button", { name: "Revision 2", exact: true }).waitFor();
   assert.deepEqual(faults, []);
@@ -53,13 +48,9 @@ async function shoot(cluster: PageCluster, browser: Browser): Promise<void> {
 }
 
 async function main(chromium: string): Promise<void> {
-  const cluster = await PageCluster.start("demo");
-  try {
-    await using browser = await startBrowser(chromium);
-    await shoot(cluster, browser);
-  } finally {
-    await cluster.close();
-  }
+  await using cluster = await PageCluster.start("demo");
+  await using browser = await startBrowser(chromium);
+  await shoot(cluster, browser);
   console.log(`wrote ${FILE}`);
 }
 

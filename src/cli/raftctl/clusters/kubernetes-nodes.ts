@@ -53,7 +53,7 @@ export class KubernetesNodes {
     readonly endpoints: readonly string[];
     readonly security: ChannelSecurity | null;
   }> {
-    const { members = [], tls } = this.resource.status ?? {};
+    const { members = [] } = this.resource.status ?? {};
     const ready = members.filter((member) => member.ready);
     const names = (ready.length === 0 ? members : ready).map((member) => member.podName);
     const printed = new Set<string>();
@@ -67,11 +67,17 @@ export class KubernetesNodes {
       endpoints: await Promise.all(
         names.map((pod) => this.#forward({ podName: pod, port: CLIENT_PORT }, failed)),
       ),
-      // Connect to the members with TLS only if the cluster requires it. With plaintext, the user
-      // needs no permission to read the Secret with the certificates, and the port-forward itself
-      // is encrypted anyway.
-      security: tls?.policy?.client === "Require" ? await this.#security() : null,
+      security: await this.clientSecurity(),
     };
+  }
+
+  /**
+   * Returns TLS settings only if the cluster requires TLS. With plaintext, the user needs no
+   * permission to read the Secret with the certificates, and the port-forward itself is encrypted
+   * anyway.
+   */
+  async clientSecurity(): Promise<ChannelSecurity | null> {
+    return this.resource.status?.tls?.policy?.client === "Require" ? await this.#security() : null;
   }
 
   /** Reads the cluster's admin token from its Secret. Returns null if the user may not read it. */

@@ -8,6 +8,7 @@ import {
   clusterFolder,
   hasVolumes,
   localVolumes,
+  logFolder,
   readToken,
   runLock,
 } from "../../../operator/local-host/local-host.ts";
@@ -64,7 +65,6 @@ export interface AdminEndpoint {
      */
     readonly failure: PodFailure | null;
     readonly dataFolder: string;
-    readonly metricsUrl: string;
   };
 }
 
@@ -164,6 +164,14 @@ export function unattended(
   return isUp(cluster)
     ? `the members run unsupervised, so none is restarted if it fails: run ${up}`
     : `the cluster is stopped: start it with ${up}`;
+}
+
+/** Returns what the user can do about members that do not answer. */
+export function awayAdvice(
+  context: Pick<CommandContext, "invocation" | "command">,
+  cluster: LocalCluster,
+): string {
+  return unattended(context, cluster) ?? `the logs are in ${logFolder(cluster.folder)}`;
 }
 
 /**
@@ -294,7 +302,6 @@ export async function adminEndpoints(cluster: LocalCluster): Promise<readonly Ad
             local: {
               failure: cluster.runBy === null ? null : failure,
               dataFolder: volumes.dataFolder(ordinal),
-              metricsUrl: `http://127.0.0.1:${ports.http}/metrics`,
             },
           },
         ];

@@ -23,7 +23,6 @@ import {
 import { conditionStatus } from "../local/local-get.ts";
 import { MemberChanges } from "../status/member-changes.ts";
 import { askNodes } from "../status/node-answers.ts";
-import { askVolumes, withVolumes } from "../status/node-volumes.ts";
 
 export const DEMO_KEY = { namespace: "default", name: "demo" } as const;
 
@@ -348,12 +347,8 @@ export class DemoTour {
     if (this.#cluster !== null) {
       const options = { deadlineMs: ASK_MAX_MS, signal: this.#signal };
       const endpoints = await adminEndpoints(this.#cluster);
-      const [answers, volumes] = await Promise.all([
-        askNodes(endpoints, options),
-        askVolumes(endpoints, options),
-      ]);
-      const answered = viewOfAnswers(DEMO_KEY.name, answers, this.#cluster.resource);
-      const seen = withVolumes(answered, volumes);
+      const answers = await askNodes(endpoints, options);
+      const seen = viewOfAnswers(DEMO_KEY.name, answers, this.#cluster.resource);
       const { view, changes } = this.#changes.observe(seen, this.#clock.now());
       this.#view = view;
       // Log only the observed changes in a member's reachability or leadership. Membership changes

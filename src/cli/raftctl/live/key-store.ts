@@ -1,8 +1,9 @@
-import { failedCall } from "../../../etcd-client/call-failure.ts";
-import type { etcdserverpb } from "../../../gen/proto.js";
+import { OUTAGE_CODES } from "../../../etcd-client/call-failure.ts";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import type { KvClient } from "../../../etcd-client/kv-client.ts";
-import { worded } from "../connect/failure-texts.ts";
+import { USER_EMPTY } from "../../../state-machine/kv/auth/auth-texts.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { ChosenMember } from "./member-choice.ts";
 
 export interface KeyRange {
   readonly key: Uint8Array;
@@ -36,46 +37,49 @@ export type KeyRows =
   /** The requested revision has been removed by compaction. */
   | { readonly kind: "compacted" };
 
-/** Read-only access to a cluster's keys, for the web page of `raftctl ui`. */
+export interface DeletionSearch {
+  readonly range: Pick<KeyRange, "key" | "rangeEnd">;
+  /** The search begins at this revision, or at the oldest one that has not been compacted. */
+  readonly from: number;
+  readonly through: number;
+  /** Called for each deletion whose earlier value can still be read, beginning with the oldest. */
+  readonly found: (key: Uint8Array, revision: number) => void;
+}
+
+/** Read-only access to a member's keys. The methods throw a CliError or a HostError. */
 export interface KeyStore {
-  /** @throws CliError, HostError, or the signal's reason. */
-  range(request: KeyRange, signal: AbortSignal): Promise<KeyRows>;
+  range(request: KeyRange, member: ChosenMember): Promise<KeyRows>;
+  findDeletions(search: DeletionSearch, member: ChosenMember): Promise<void>;
 }
 
-/** @throws CliError */
-export async function rangeOf(client: KvClient, request: KeyRange): Promise<KeyRows> {
-  try {
-    const answer = await client.range(request);
-    return {
-      kind: "rows",
-      revision: answer.header?.revision ?? 0,
-      rows: answer.kvs.map(rowOf),
-      more: answer.more,
-    };
-  } catch (error) {
-    const cause = failedCall(error)?.error;
-    if (cause !== undefined && isCompacted(cause.code, cause.details)) {
-      return { kind: "compacted" };
-    }
-    throw worded(error);
-  }
+/** A member's refusal, with a gRPC code, whether it has arrived by gRPC or as JSON. */
+export interface Refusal {
+  readonly code: number;
+  readonly message: string;
 }
 
-/**
- * Returns true if an error says that the revision was compacted. The message is checked because a
- * future revision gives the same code.
- */
-export function isCompacted(code: number, message: string): boolean {
+/** The message is checked because a future revision gives the same code. */
+export function isCompacted({ code, message }: Refusal): boolean {
   return code === RPC_CODE.OUT_OF_RANGE && message.includes("compacted");
 }
 
-function rowOf(row: etcdserverpb.RangeResponse["kvs"][number]): KeyRow {
-  return {
-    key: row.key ?? new Uint8Array(),
-    value: row.value ?? new Uint8Array(),
-    createRevision: row.createRevision ?? 0,
-    modRevision: row.modRevision ?? 0,
-    version: row.version ?? 0,
-    lease: String(row.lease ?? 0),
+/** Explains why a member has not returned keys at a revision. */
+export function refusalError(pod: string, { code, message }: Refusal, revision: number): CliError {
+  if (OUTAGE_CODES.has(code)) {
+    const why = /\bleader\b/.test(message) ? "has no leader" : "does not answer";
+    return new CliError(`${pod} ${why}`, EXIT_CODE.unavailable);
+  }
+  const needsToken =
+    code === RPC_CODE.UNAUTHENTICATED ||
+    code === RPC_CODE.PERMISSION_DENIED ||
+    message === USER_EMPTY.message;
+  const known: Readonly<Record<number, string>> = {
+    [RPC_CODE.OUT_OF_RANGE]: `revision ${revision} does not exist yet, so choose an earlier one`,
+    [RPC_CODE.FAILED_PRECONDITION]: "the cluster is receiving a copy, or a mirror has fenced it",
+    [RPC_CODE.UNIMPLEMENTED]: "the cluster runs a custom state machine, which has no keys",
   };
+  const why = needsToken
+    ? "the cluster requires its admin token, so check that you may read its Secret"
+    : (known[code] ?? `${pod} refuses the request (${message.replace(/^etcdserver: /, "")})`);
+  return new CliError(why, EXIT_CODE.failure);
 }

@@ -11,15 +11,12 @@ export interface KeyList {
    */
   readonly isOutdated: boolean;
   readonly keys: readonly KeyItem[];
-  /**
-   * The last listed key in base64url, from which the next page continues. Null if there are no more
-   * keys.
-   */
+  /** The id of the key at which the next page starts, or null on the last page. */
   readonly next: string | null;
 }
 
 export interface KeyItem {
-  /** The key's bytes in base64url, or null if the key is too long for a URL. */
+  /** The key as it is written in a URL, or null if it is too long for that. */
   readonly id: string | null;
   readonly name: string;
   /** How often the key was written since it was created. */
@@ -27,10 +24,23 @@ export interface KeyItem {
   readonly modRevision: number;
 }
 
+/** The keys with a prefix that were deleted, beginning with the latest deletion. */
+export interface DeletedKeys {
+  readonly keys: readonly (Pick<KeyItem, "id" | "name"> & { readonly revision: number })[];
+  /** True if the history has further deleted keys. */
+  readonly hasMore: boolean;
+}
+
 export type KeyView =
-  | { readonly kind: "missing"; readonly revision: number; readonly isOutdated: boolean }
+  | {
+      readonly kind: "missing";
+      readonly name: string;
+      readonly revision: number;
+      readonly isOutdated: boolean;
+    }
   | {
       readonly kind: "found";
+      readonly name: string;
       readonly revision: number;
       readonly isOutdated: boolean;
       readonly text: string;
@@ -46,14 +56,25 @@ export type KeyView =
       readonly lease: string | null;
     };
 
-/** Versions of a key since it was created, newest first. */
+export type HistoryEntry =
+  | {
+      readonly kind: "version";
+      /** The revision at which the version was written. */
+      readonly revision: number;
+      readonly version: number;
+      /** A revision at which it can be read, even if `revision` itself has been compacted. */
+      readonly readAt: number;
+    }
+  | { readonly kind: "deletion"; readonly revision: number };
+
+/** One page of the versions and deletions of a key, newest first. */
 export interface KeyHistory {
-  readonly versions: readonly { readonly revision: number; readonly version: number }[];
-  /**
-   * What precedes the oldest listed version: nothing, versions that compaction has removed, or more
-   * versions that were not listed.
-   */
-  readonly before: "nothing" | "compacted" | "more";
+  readonly entries: readonly HistoryEntry[];
+  /** What precedes the oldest entry. */
+  readonly before:
+    | { readonly kind: "nothing" | "compacted" | "searching" }
+    | { readonly kind: "more"; readonly revision: number }
+    | { readonly kind: "problem"; readonly sentence: string };
 }
 
 /** One page of the rows of a custom state machine. */
@@ -68,8 +89,4 @@ export interface RowList {
   }[];
   /** The key at which the next page starts, or null on the last page. */
   readonly next: string | null;
-}
-
-export interface KeyProblem {
-  readonly problem: string;
 }

@@ -1,27 +1,25 @@
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
-import { HostError } from "../../../operator/crd/host-error.ts";
 import { CLIENT_PORT } from "../../../operator/crd/names.ts";
 import { USER_EMPTY } from "../../../state-machine/kv/auth/auth-texts.ts";
 import { integerAt, listAt, textAt, valueAt } from "../../../utils/json.ts";
-import { EXIT_CODE } from "../../exit-codes.ts";
-import { CliError } from "../shell/cli-error.ts";
-import type { CommandContext } from "../shell/context.ts";
 import { KubernetesNodes } from "../clusters/kubernetes-nodes.ts";
-import { KvClient, type KvClientOptions } from "../../../etcd-client/kv-client.ts";
+import type { PodProxy } from "../clusters/pod-proxy.ts";
+import { forwardPort } from "../clusters/port-forward.ts";
+import { withValue } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { GrpcKeys, type MemberAccess, READ_MAX_MS } from "./grpc-keys.ts";
 import {
+  type DeletionSearch,
   isCompacted,
   type KeyRange,
   type KeyRow,
   type KeyRows,
   type KeyStore,
-  rangeOf,
+  refusalError,
 } from "./key-store.ts";
-import type { PodProxy } from "../clusters/pod-proxy.ts";
-import { withValue } from "../shell/command-line.ts";
-
-const READ_MAX_MS = 10_000;
-
-type Clients = Pick<KvClientOptions, "endpoints" | "security" | "token">;
+import type { ChosenMember } from "./member-choice.ts";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
+import { closedAs } from "../../../operator/crd/closed-cluster.ts";
 
 /**
  * Reads keys from the members' JSON API, through the pod proxy of the Kubernetes API server. It
@@ -29,85 +27,75 @@ type Clients = Pick<KvClientOptions, "endpoints" | "security" | "token">;
  * - Members require a client certificate or check users. The cluster's Secrets have the certificate
  *   and the token for that.
  * - A network policy lists the allowed clients, which do not include the API server.
+ * - Deletions are searched with a watch, which is a stream in both directions.
  */
 export class KubernetesKeys implements KeyStore {
   readonly #context: CommandContext;
   readonly #proxy: PodProxy;
-  readonly #find: (signal: AbortSignal) => Promise<RaftCluster>;
-  #clients: Promise<Clients> | null = null;
+  readonly #resource: () => RaftCluster;
+  readonly #forwarded = new GrpcKeys({ accessTo: (pod) => this.#accessTo(pod) });
+  /** Each forward occupies a port of this machine, so there is only one for each pod. */
+  readonly #forwards = new Map<string, Promise<string>>();
+  readonly #failures = new Map<string, string>();
   #needsUser = false;
 
   constructor(
     context: CommandContext,
     dependencies: {
       readonly proxy: PodProxy;
-      readonly find: (signal: AbortSignal) => Promise<RaftCluster>;
+      /** Returns the RaftCluster as it was last read. */
+      readonly resource: () => RaftCluster;
     },
   ) {
     this.#context = context;
     this.#proxy = dependencies.proxy;
-    this.#find = dependencies.find;
+    this.#resource = dependencies.resource;
   }
 
-  async range(request: KeyRange, signal: AbortSignal): Promise<KeyRows> {
-    const { metadata, spec, status } = await this.#find(signal);
+  async range(request: KeyRange, member: ChosenMember): Promise<KeyRows> {
+    const { spec, status } = this.#resource();
     const policy = status?.tls?.policy;
     const isSecure = policy?.client === "Require";
     const needsCertificate = isSecure && policy.clientCertificates === "Require";
     // Decide whether `raftctl ui` reads keys with the admin token. It does so whenever
     // authentication is not Off, even in the mode Allow, which still accepts anonymous clients.
     // Administrators use that mode to find the clients that do not log in yet, and `raftctl ui`
-    // must not show up among them.
-    const hasUsers = this.#needsUser || (status?.auth?.mode ?? "Off") !== "Off";
-    if (needsCertificate || hasUsers || spec.networkPolicy?.clients !== undefined) {
-      return await this.#readForwarded(metadata.name, request, signal);
-    }
-    const members = (status?.members ?? []).toSorted(
-      (left, right) => Number(right.ready) - Number(left.ready),
-    );
-    let failure: unknown = new CliError(
-      `RaftCluster ${metadata.name} has no members yet`,
-      EXIT_CODE.unavailable,
-    );
-    for (const { podName } of members) {
-      try {
-        const rows = await this.#ask({ podName, isSecure }, request, signal);
-        if (rows === null) {
-          this.#needsUser = true;
-          return await this.#readForwarded(metadata.name, request, signal);
-        }
+    // must not show up among them. A fenced cluster can be read only with the token.
+    const needsToken =
+      this.#needsUser ||
+      (status?.auth?.mode ?? "Off") !== "Off" ||
+      closedAs(this.#resource()) === "fenced";
+    if (!needsCertificate && !needsToken && spec.networkPolicy?.clients === undefined) {
+      const rows = await this.#ask(request, { ...member, isSecure });
+      if (rows !== null) {
         return rows;
-      } catch (error) {
-        if (!(error instanceof HostError && error.code === "UNAVAILABLE")) {
-          throw error;
-        }
-        failure = error;
       }
+      this.#needsUser = true;
     }
-    throw failure;
+    return await this.#forwarded.range(request, member);
   }
 
-  async #readForwarded(name: string, request: KeyRange, signal: AbortSignal): Promise<KeyRows> {
-    const clients = await this.#forwards(name);
-    return await rangeOf(new KvClient({ ...clients, timeoutMs: READ_MAX_MS, signal }), request);
+  async findDeletions(search: DeletionSearch, member: ChosenMember): Promise<void> {
+    await this.#forwarded.findDeletions(search, member);
   }
 
-  /**
-   * Returns the endpoints and credentials for reading from the members through port-forwards. The
-   * port-forwards are opened once and reused, because each one occupies a port of this machine.
-   */
-  async #forwards(name: string): Promise<Clients> {
-    const command = withValue(this.#context.command, "cluster", name);
-    this.#clients ??= KubernetesNodes.find({ ...this.#context, command }).then(async (nodes) => ({
-      ...(await nodes.clients()),
+  /** The Secrets are read for each new connection, because they may have been rotated. */
+  async #accessTo(podName: string): Promise<MemberAccess> {
+    const command = withValue(this.#context.command, "cluster", this.#resource().metadata.name);
+    const nodes = await KubernetesNodes.find({ ...this.#context, command });
+    const { config, namespace } = nodes.clusters;
+    const failed = (sentence: string): void => void this.#failures.set(podName, sentence);
+    const forward =
+      this.#forwards.get(podName) ??
+      forwardPort({ namespace, podName, port: CLIENT_PORT }, { config, failed });
+    this.#forwards.set(podName, forward);
+    this.#failures.delete(podName);
+    return {
+      endpoint: await forward,
+      security: await nodes.clientSecurity(),
       token: (await nodes.token()) ?? undefined,
-    }));
-    try {
-      return await this.#clients;
-    } catch (error) {
-      this.#clients = null;
-      throw error;
-    }
+      whyAway: () => this.#failures.get(podName) ?? null,
+    };
   }
 
   /**
@@ -115,13 +103,11 @@ export class KubernetesKeys implements KeyStore {
    * authentication.
    */
   async #ask(
-    pod: { readonly podName: string; readonly isSecure: boolean },
     request: KeyRange,
-    signal: AbortSignal,
+    { pod, signal, isSecure }: ChosenMember & { readonly isSecure: boolean },
   ): Promise<KeyRows | null> {
-    const { podName } = pod;
     const { status, text } = await this.#proxy.send(
-      { ...pod, port: CLIENT_PORT },
+      { podName: pod, isSecure, port: CLIENT_PORT },
       { path: "/v3/kv/range", body: JSON.stringify(toJson(request)), timeoutMs: READ_MAX_MS },
       signal,
     );
@@ -134,18 +120,17 @@ export class KubernetesKeys implements KeyStore {
         more: valueAt(body, "more") === true,
       };
     }
-    const message = textAt(body, "message") ?? text;
-    if (isCompacted(integerAt(body, "code") ?? 0, message)) {
+    const refusal = {
+      code: integerAt(body, "code") ?? RPC_CODE.UNAVAILABLE,
+      message: textAt(body, "message") ?? text,
+    };
+    if (isCompacted(refusal)) {
       return { kind: "compacted" };
     }
-    if (message === USER_EMPTY.message) {
+    if (refusal.message === USER_EMPTY.message) {
       return null;
     }
-    if (status === 503 || status === 504) {
-      const detail = { code: "UNAVAILABLE", retryAfterMs: null } as const;
-      throw new HostError(`${podName}: ${message}`, detail);
-    }
-    throw new CliError(`${podName}: ${message}`, EXIT_CODE.failure);
+    throw refusalError(pod, refusal, request.revision);
   }
 }
 

@@ -1,4 +1,3 @@
-import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import { viewOfResource } from "../status/cluster-view.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { KubernetesClusters } from "../clusters/kubernetes-clusters.ts";
@@ -20,8 +19,8 @@ export async function kubernetesSource(context: CommandContext): Promise<LiveSou
   const clusters = new KubernetesClusters(command, { clock });
   const { namespace, config } = clusters;
   const given = command.values.get("cluster") ?? null;
-  const { name } = (await clusters.read(given, context.signal)).metadata;
-  const find = (signal: AbortSignal): Promise<RaftCluster> => clusters.read(name, signal);
+  let latest = await clusters.read(given, context.signal);
+  const { name } = latest.metadata;
   const proxy = new PodProxy({ namespace }, { config, clock });
   const pods = new PodReader({ proxy, forwards: new ForwardedPods({ namespace }, { config }) });
   return {
@@ -29,9 +28,10 @@ export async function kubernetesSource(context: CommandContext): Promise<LiveSou
     // an API server that others use too.
     intervalMs: 2000,
     place: `in namespace ${namespace} of ${config.getCurrentCluster()?.server ?? "Kubernetes"}`,
-    keys: new KubernetesKeys(context, { proxy, find }),
+    keys: new KubernetesKeys(context, { proxy, resource: () => latest }),
     read: async (signal) => {
-      const resource = await find(signal);
+      const resource = await clusters.read(name, signal);
+      latest = resource;
       const [answers, events] = await Promise.all([
         pods.ask(resource, signal),
         clusters.events(resource.metadata.uid, signal),

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { listen } from "../../../utils/listen.ts";
 import { closePageServer, refuseGarbage } from "../../../utils/page-server.ts";
-import type { LiveFeed } from "./live-feed.ts";
+import type { Reply } from "./live-state.ts";
 import type { PageFile } from "./page-files.ts";
 import { isOwnRequest, pathBehind } from "./request-guard.ts";
 
@@ -36,15 +36,8 @@ const SECURITY_FIELDS = {
   "cache-control": "no-store",
 } as const;
 
-/**
- * Handles an HTTP request about keys or their usage. Returns the status and the body to send as
- * JSON, or null if the path is unknown.
- */
-export type KeyQueries = (
-  path: string,
-  query: URLSearchParams,
-  signal: AbortSignal,
-) => Promise<{ readonly status: number; readonly body: unknown } | null>;
+/** Replies to a question of the page. Returns null if the path is unknown. */
+export type Questions = (path: string, query: URLSearchParams) => Promise<Reply<unknown> | null>;
 
 export interface LiveServerOptions {
   /** The port to listen on. 0 picks any free port. */
@@ -59,8 +52,7 @@ export interface LiveServerOptions {
 export class LiveServer {
   readonly #options: LiveServerOptions;
   readonly #files: ReadonlyMap<string, PageFile>;
-  readonly #feed: LiveFeed;
-  readonly #keys: KeyQueries;
+  readonly #questions: Questions;
   readonly #failed: (error: unknown) => void;
   readonly #server: Server;
 
@@ -68,16 +60,14 @@ export class LiveServer {
     options: LiveServerOptions,
     dependencies: {
       readonly files: ReadonlyMap<string, PageFile>;
-      readonly feed: LiveFeed;
-      readonly keys: KeyQueries;
+      readonly questions: Questions;
       /** Called with any unexpected error, which means a bug. */
       readonly failed: (error: unknown) => void;
     },
   ) {
     this.#options = options;
     this.#files = dependencies.files;
-    this.#feed = dependencies.feed;
-    this.#keys = dependencies.keys;
+    this.#questions = dependencies.questions;
     this.#failed = dependencies.failed;
     this.#server = createServer(
       { maxHeaderSize: HEADER_BYTES_MAX, headersTimeout: HEADERS_TIMEOUT_MS },
@@ -107,7 +97,10 @@ export class LiveServer {
     const target = request.url ?? "/";
     const url = URL.canParse(target, "http://page") ? new URL(target, "http://page") : null;
     const path = url === null ? null : pathBehind(this.#options.token, url.pathname);
-    if (url === null || path === null || !isOwnRequest(request.headers)) {
+    // The page's own files say nothing about the cluster, and need no token. That lets the page
+    // remove the token from the address bar, and still be reloaded.
+    const file = url === null ? undefined : this.#files.get(path ?? url.pathname.slice(1));
+    if (url === null || (path === null && !file) || !isOwnRequest(request.headers)) {
       // A request with an invalid URL, a wrong secret token or a foreign origin always gets the
       // same empty 404, so that the response reveals neither the reason nor which paths exist.
       response.writeHead(404, { ...SECURITY_FIELDS, "content-length": 0 }).end();
@@ -118,48 +111,17 @@ export class LiveServer {
       response.writeHead(405, fields).end();
       return;
     }
-    if (path === "live") {
-      this.#stream(response);
-      return;
-    }
-    const file = this.#files.get(path);
     if (file !== undefined) {
       send(response, { status: 200, ...file });
       return;
     }
-    const closed = new AbortController();
-    onceClosed(response, () => closed.abort());
-    const found = await this.#keys(path, url.searchParams, closed.signal);
-    const { status, body } = found ?? { status: 404, body: { problem: "there is no such page" } };
-    const contentType = "application/json; charset=utf-8";
-    send(response, { status, contentType, body: Buffer.from(JSON.stringify(body)) });
-  }
-
-  #stream(response: ServerResponse): void {
-    const contentType = "application/x-ndjson; charset=utf-8";
-    response.writeHead(200, { ...SECURITY_FIELDS, "content-type": contentType });
-    response.flushHeaders();
-    const subscription = this.#feed.subscribe((message) => {
-      // Drop messages while the browser reads slowly. That is safe because each message has the
-      // complete state.
-      if (!response.writableNeedDrain) {
-        response.write(`${JSON.stringify(message)}\n`);
-      }
+    const reply = await this.#questions(path ?? "", url.searchParams);
+    send(response, {
+      status: reply === null ? 404 : 200,
+      contentType: "application/json; charset=utf-8",
+      body: Buffer.from(JSON.stringify(reply)),
     });
-    onceClosed(response, () => subscription[Symbol.dispose]());
   }
-}
-
-/** Node.js 20 emits no "close" for a response that is queued behind another one. */
-function onceClosed(response: ServerResponse, callback: () => void): void {
-  const { socket } = response.req;
-  const closed = (): void => {
-    socket.off("close", closed);
-    response.off("close", closed);
-    callback();
-  };
-  socket.once("close", closed);
-  response.once("close", closed);
 }
 
 function send(response: ServerResponse, page: PageFile & { readonly status: number }): void {

@@ -1,8 +1,10 @@
+import type { Assessment } from "../status/assessment.ts";
 import type { ClusterView } from "../status/cluster-view.ts";
 import type { MemberView, VolumeUse } from "../status/member-view.ts";
+import type { WriteState } from "../status/write-state.ts";
 import type { KeyStore } from "./key-store.ts";
 
-export type { VolumeUse };
+export type { VolumeUse, WriteState };
 
 export interface LiveMember extends MemberView {
   /**
@@ -24,7 +26,10 @@ export interface LiveState {
    */
   readonly place: string;
   readonly writes: WriteState;
+  readonly nextStep: Assessment["nextStep"];
   readonly members: readonly LiveMember[];
+  /** Where to look for the reason why a member is away. It is empty if there is no such advice. */
+  readonly awayAdvice: string;
   readonly operator: OperatorState;
   /** It is null unless the cluster is known to run a custom state machine. */
   readonly machine: LiveMachine | null;
@@ -57,17 +62,6 @@ export interface LiveCall {
   readonly meanMs: number | null;
 }
 
-export type WriteState =
-  | {
-      readonly kind: "working";
-      readonly leader: string;
-      readonly reserve: string;
-      /** True if at least one voting member is not ready. */
-      readonly isReduced: boolean;
-    }
-  | { readonly kind: "failing"; readonly why: string }
-  | { readonly kind: "unknown"; readonly why: string };
-
 export interface OperatorState {
   /** What the operator is waiting for. Empty if the cluster runs as specified. */
   readonly doing: string;
@@ -81,10 +75,8 @@ export interface LiveCondition {
   readonly message: string;
   /** The time of the status condition's last transition, in RFC 3339 format. */
   readonly since: string;
-  /**
-   * True if this status condition needs attention, because the cluster does not run as specified.
-   */
-  readonly isConcern: boolean;
+  /** A problem means that something is broken, and a notice that something needs attention. */
+  readonly concern: "problem" | "notice" | null;
 }
 
 export interface Change {
@@ -103,11 +95,20 @@ export interface Change {
   readonly isWarning: boolean;
 }
 
-/** One line of the JSON stream that `raftctl ui` sends to the browser. */
-export type LiveMessage =
-  | { readonly kind: "state"; readonly unixMs: number; readonly state: LiveState }
-  /** The cluster could not be read this time; what was shown before is outdated. */
-  | { readonly kind: "problem"; readonly unixMs: number; readonly sentence: string };
+/** What `raftctl ui` replies to each question of the dashboard. */
+export type Reply<T> =
+  /** The first read has not ended yet. */
+  | { readonly kind: "waiting" }
+  /** The latest read has failed, so whatever was shown before is outdated. */
+  | { readonly kind: "problem"; readonly sentence: string }
+  | {
+      readonly kind: "answer";
+      readonly value: T;
+      /** When the value was read. */
+      readonly unixMs: number;
+      /** For how much longer the value may be shown as current. It is negative if it may not. */
+      readonly currentForMs: number;
+    };
 
 /** The result of polling the cluster once, for the web page of `raftctl ui`. */
 export interface LiveReading {
@@ -120,6 +121,7 @@ export interface LiveReading {
   readonly reports: readonly Change[];
   /** True if the cluster is known to run a custom state machine, even if no member answers. */
   readonly isCustom?: boolean;
+  readonly awayAdvice?: string;
   readonly notices: readonly string[];
 }
 

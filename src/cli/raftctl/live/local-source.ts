@@ -4,28 +4,26 @@ import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { viewOfAnswers } from "../status/cluster-view.ts";
 import type { CommandContext } from "../shell/context.ts";
-import { KvClient } from "../../../etcd-client/kv-client.ts";
 import {
   adminEndpoints,
   findCluster,
-  clientEndpoints,
+  awayAdvice,
   type LocalCluster,
   readCluster,
   rootFolder,
 } from "../clusters/local-clusters.ts";
 import { askNodes } from "../status/node-answers.ts";
 import { unattended } from "../clusters/local-clusters.ts";
-import { askVolumes, withVolumes } from "../status/node-volumes.ts";
-import { rangeOf } from "./key-store.ts";
+import { GrpcKeys, type MemberAccess } from "./grpc-keys.ts";
 import type { LiveSource } from "./live-state.ts";
 import { conditionsOf, reportsOf } from "./operator-report.ts";
+import { podName } from "../../../operator/crd/names.ts";
 
 /**
  * The timeout of a status request. It is enough for a working node, and short so that a node that
  * is gone does not delay the next poll.
  */
 const ANSWER_MAX_MS = 2000;
-const READ_MAX_MS = 10_000;
 
 /**
  * Returns the data source of the `raftctl ui` web page for a cluster on this machine. @throws
@@ -44,25 +42,21 @@ export async function localSource(context: CommandContext): Promise<LiveSource> 
   return {
     intervalMs: 1000,
     place: `on this machine, in ${folder}`,
-    keys: {
-      range: async (request, signal) => rangeOf(await clientOf(await find(), signal), request),
-    },
+    keys: new GrpcKeys({ accessTo: async (pod) => accessTo(await find(), pod) }),
     read: async (signal) => {
       const cluster = await find();
       const endpoints = await adminEndpoints(cluster);
       const options = { deadlineMs: ANSWER_MAX_MS, signal };
-      const [answers, volumes] = await Promise.all([
-        askNodes(endpoints, options),
-        askVolumes(endpoints, options),
-      ]);
+      const answers = await askNodes(endpoints, options);
       // Ignore the RaftCluster's status if no `raftctl local up` process supervises the cluster,
       // because nothing has updated the status since that process ended.
       const current = cluster.runBy === null ? null : cluster.resource;
       const full = diskProblem(cluster.folder);
       return {
-        view: withVolumes(viewOfAnswers(key.name, answers, current), volumes),
+        view: viewOfAnswers(key.name, answers, current),
         conditions: current === null ? [] : conditionsOf(current),
         reports: reportsOf(cluster.resource),
+        awayAdvice: cluster.runBy === null ? "" : awayAdvice(context, cluster),
         isCustom: cluster.state.stateMachine !== undefined,
         notices: [full, unattended(context, cluster)].filter((notice) => notice !== null),
       };
@@ -70,20 +64,17 @@ export async function localSource(context: CommandContext): Promise<LiveSource> 
   };
 }
 
-/** @throws CliError if the cluster stores no keys. */
-async function clientOf(cluster: LocalCluster, signal: AbortSignal): Promise<KvClient> {
-  const { stateMachine } = cluster.state;
-  if (stateMachine !== undefined) {
-    throw new CliError(
-      `this cluster has no keys: it runs the state machine ${stateMachine}`,
-      EXIT_CODE.failure,
-    );
+/** @throws CliError if the cluster has no such member. */
+async function accessTo(cluster: LocalCluster, pod: string): Promise<MemberAccess> {
+  const { pods, ports } = cluster.state;
+  const found = pods.find(({ ordinal }) => podName(cluster.key.name, ordinal) === pod);
+  const port = found && ports[found.ordinal]?.client;
+  if (port === undefined) {
+    throw new CliError(`${pod} is not running`, EXIT_CODE.unavailable);
   }
-  return new KvClient({
-    endpoints: clientEndpoints(cluster),
-    timeoutMs: READ_MAX_MS,
-    signal,
+  return {
+    endpoint: `127.0.0.1:${port}`,
     token: (await readToken(cluster.folder)) ?? undefined,
     security: cluster.tls?.client ?? null,
-  });
+  };
 }

@@ -54,6 +54,17 @@ const CONCERNS: ReadonlySet<string> = new Set([
   "BackupsNotSupported",
 ]);
 
+/** If one of these conditions needs attention, something is broken. */
+const SERIOUS: ReadonlySet<ConditionType> = new Set([
+  "Available",
+  "Degraded",
+  "Stalled",
+  "DataIntact",
+  "CertificatesLoaded",
+  "MembersTooOld",
+  "BackupsHealthy",
+]);
+
 export function conditionsOf({ status }: RaftCluster): readonly LiveCondition[] {
   return (status?.conditions ?? []).map(
     ({ type, status, reason, message, lastTransitionTime }) => ({
@@ -62,9 +73,20 @@ export function conditionsOf({ status }: RaftCluster): readonly LiveCondition[] 
       reason,
       message,
       since: lastTransitionTime,
-      isConcern: CONCERNS.has(reason) || (CALM[type] !== null && status !== CALM[type]),
+      concern: concernOf({ type, status, reason }),
     }),
   );
+}
+
+function concernOf({
+  type,
+  status,
+  reason,
+}: Pick<Condition, "type" | "status" | "reason">): LiveCondition["concern"] {
+  if (!CONCERNS.has(reason) && (CALM[type] === null || status === CALM[type])) {
+    return null;
+  }
+  return SERIOUS.has(type) && status !== "Unknown" ? "problem" : "notice";
 }
 
 /**

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { tmpdir } from "node:os";
 import { createDeferred } from "../../../utils/deferred.ts";
 import { ListenError } from "../../../utils/listen.ts";
@@ -8,16 +9,12 @@ import { CliError } from "../shell/cli-error.ts";
 import { integerOption } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
-import { KeyBrowser } from "./key-browser.ts";
-import { keyQueries } from "./key-queries.ts";
-import { LiveFeed } from "./live-feed.ts";
 import { LiveServer } from "./live-server.ts";
 import type { LiveSource } from "./live-state.ts";
 import { localSource } from "./local-source.ts";
 import { openBrowser, openerOf } from "./open-browser.ts";
 import { readPageFiles } from "./page-files.ts";
-import { rowQueries } from "./row-queries.ts";
-import { usagePage } from "./usage-page.ts";
+import { createQuestions } from "./questions.ts";
 import { resultLine } from "../shell/result.ts";
 
 const TOKEN_BYTES = 24;
@@ -28,22 +25,11 @@ export async function ui(context: CommandContext): Promise<ExitCode> {
   const port = integerOption(command, "port");
   const files = await readPageFiles();
   const source = await sourceOf(context);
-  const feed = new LiveFeed(source, { source, unixMs: Date.now });
-  const browser = new KeyBrowser({ store: source.keys, hasLeader: () => feed.hasLeader });
-  const [keys, usage] = [keyQueries(browser), usagePage(context)];
-  const rows = rowQueries(context, () => feed.podsByProgress);
   const bug = createDeferred<never>();
+  const failed = (error: unknown): void => bug.reject(toError(error));
   const server = new LiveServer(
     { port, token: randomBytes(TOKEN_BYTES).toString("base64url") },
-    {
-      files,
-      feed,
-      keys: async (path, ...rest) =>
-        path === "usage"
-          ? { status: 200, body: await usage() }
-          : await (path === "rows" ? rows : keys)(path, ...rest),
-      failed: (error) => bug.reject(toError(error)),
-    },
+    { files, questions: createQuestions(context, { source, failed }), failed },
   );
   const address = await started(server);
   let deleteRedirect: (() => Promise<void>) | undefined;
@@ -60,7 +46,7 @@ export async function ui(context: CommandContext): Promise<ExitCode> {
           terminal.note(`no browser was opened, so paste the address into one: ${message}`),
       });
     }
-    await Promise.race([feed.run(signal), bug.promise]);
+    await Promise.race([signal.aborted || once(signal, "abort"), bug.promise]);
   } finally {
     await server.close();
     await deleteRedirect?.();

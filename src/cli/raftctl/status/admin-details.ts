@@ -7,7 +7,7 @@ import { integrityView } from "./integrity-view.ts";
 
 /**
  * Adds the damaged keys and the members' state hashes, which only the admin port reports, to a
- * cluster status that was built from metrics. A failure only prints a message, because the admin
+ * cluster status that was read without it. A failure only prints a message, because the admin
  * port needs more Kubernetes permissions than `raftctl status` otherwise does.
  */
 export async function withAdminDetails(

@@ -8,12 +8,15 @@ import { damageSummary, integrityView } from "./integrity-view.ts";
 import { machineView } from "./machine-view.ts";
 import {
   type AskedMember,
+  type MemberReport,
   type MemberRole,
   membersOf,
   type MemberView,
   newestLeader,
   UNREPORTED,
+  votersOf,
 } from "./member-view.ts";
+import { writeStateOf } from "./write-state.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 
 /** The result of asking one node for its status. */
@@ -105,7 +108,9 @@ export function viewOfAnswers(
  * Returns the status of the node that claims to lead with the highest term, or null if none claims
  * to.
  */
-export function leaderOf(answers: readonly NodeAnswer[]): AssignedNodeStatus | null {
+export function leaderOf(
+  answers: readonly Pick<NodeAnswer, "status">[],
+): AssignedNodeStatus | null {
   return newestLeader(
     answers.flatMap(({ status }) =>
       status?.state === "Assigned" && status.leading ? [status] : [],
@@ -198,9 +203,9 @@ function joiningOf({ metadata, status }: RaftCluster): readonly MemberView[] {
  * Returns the summary above the table of members, such as "demo: 3 of 3 voters ready, demo-0 leads
  * in term 2".
  */
-export function headline({ name, members, doing, closedAs: closed }: ClusterView): string {
-  const voters = members.filter(({ role }) => role === "Leader" || role === "Voter");
-  const ready = voters.filter((member) => member.ready).length;
+export function headline(view: ClusterView): string {
+  const { name, members, doing, closedAs: closed } = view;
+  const { voters, count } = votersOf(members);
   const leader = members.find(({ role }) => role === "Leader");
   const term = leader?.term ?? null;
   const led =
@@ -210,10 +215,9 @@ export function headline({ name, members, doing, closedAs: closed }: ClusterView
   if (voters.length === 0) {
     return `${name}: no voter known${doing === "" ? "" : `; ${doing}`}`;
   }
-  const count = `${ready} of ${voters.length} voter${voters.length === 1 ? "" : "s"} ready`;
   const parts = [
     `${name}: ${count}, ${led}`,
-    leader === undefined && 2 * ready <= voters.length ? "writes fail without a majority" : "",
+    writeStateOf(view).kind === "noMajority" ? "writes fail without a majority" : "",
     closed === undefined ? "" : CLOSED_TEXTS[closed],
     doing,
   ];
@@ -281,10 +285,21 @@ function askedMember({ endpoint, status, problem }: NodeAnswer, known: Known): A
     const answer = { kind: "silent", problem: "waits for an identity" } as const;
     return { listed: { ...row, nodeId: null, role: "Unassigned" }, answer };
   }
-  const { nodeId, appliedIndex: applied } = status;
+  const member = leader?.members.find((one) => one.nodeId === status.nodeId);
+  const ready = member?.shortfall === undefined;
+  const listed = { ...row, nodeId: String(status.nodeId), role: roleOf(status, known), ready };
+  return { listed, answer: { kind: "reported", report: reportOfStatus(status, leader) } };
+}
+
+/** Converts a member's status, whether it comes from its admin port or from its `/status`. */
+export function reportOfStatus(
+  status: AssignedNodeStatus,
+  leader: AssignedNodeStatus | null,
+): MemberReport {
+  const { nodeId, appliedIndex: applied, diskBytes: usedBytes = 0, diskLimitBytes } = status;
   const integrity = status.integrity === undefined ? null : integrityView(status.integrity);
   const member = leader?.members.find((one) => one.nodeId === nodeId);
-  const report = {
+  return {
     leads: status.leading,
     term: status.term,
     commit: status.commitIndex,
@@ -295,13 +310,10 @@ function askedMember({ endpoint, status, problem }: NodeAnswer, known: Known): A
     problem:
       problemOf(status, leader) || (integrity?.damage ? damageSummary(integrity.damage) : ""),
     spaceShortage: shortageOf(status) || null,
-    volume: null,
+    volume: diskLimitBytes === undefined ? null : { usedBytes, limitBytes: diskLimitBytes },
     integrity,
     machine: status.machine ?? null,
   };
-  const ready = member?.shortfall === undefined;
-  const listed = { ...row, nodeId: String(nodeId), role: roleOf(status, known), ready };
-  return { listed, answer: { kind: "reported", report } };
 }
 
 function roleOf(status: AssignedNodeStatus, known: Known): MemberRole {

@@ -29,7 +29,7 @@ const SELECTING = [
 /** Returns another command for the same cluster, as a line that can be pasted. */
 export function commandFor(
   { command, invocation }: Asking,
-  words: "status" | "check" | "backups",
+  words: "status" | "check" | "backups" | "recover",
   name: string,
 ): string {
   const place = command.values.has("admin-endpoint") ? "" : ` ${name}`;

@@ -1,5 +1,6 @@
 import { commandsIn } from "../../../utils/failed-command.ts";
-import type { ClusterView } from "./cluster-view.ts";
+import type { AssignedNodeStatus, NodeStatus } from "../../../operator/admin/admin-client.ts";
+import { type ClusterView, leaderOf, reportOfStatus } from "./cluster-view.ts";
 import type { MemberView } from "./member-view.ts";
 import { damageSummary, integrityOfGauges } from "./integrity-view.ts";
 import { machineOfGauges } from "./machine-view.ts";
@@ -8,8 +9,10 @@ import { type Gauges, NOSPACE_ALARM, volumeUseOf } from "./node-gauges.ts";
 import { isUnschedulable } from "../../../operator/facts/placement.ts";
 import type { KubernetesClusters } from "../clusters/kubernetes-clusters.ts";
 
-/** What a pod has answered to the requests for its metrics and its readiness. */
+/** What has come of asking a pod about its member. */
 export type PodAnswer =
+  | { readonly kind: "status"; readonly status: NodeStatus }
+  /** Members of 0.7.0 have no `/status`, so their metrics and their readiness are read instead. */
   | {
       readonly kind: "gauges";
       readonly gauges: Gauges;
@@ -25,18 +28,24 @@ export type PodAnswer =
   | { readonly kind: "forbidden"; readonly problem: string };
 
 /**
- * Updates the member list that was built from the RaftCluster's status with the members' current
- * metrics and readiness. Whether the leader sees a member keep up is known only from that status.
+ * Updates the member list that was built from the RaftCluster's status with the members' own
+ * answers. The operator's verdict on a member counts only if no leader has given its own.
  */
 export function withAnswers(
   view: ClusterView,
   answers: ReadonlyMap<string, PodAnswer>,
 ): ClusterView {
-  const asked = view.members.map((listed) => ({
-    listed,
-    answer: answerOf(answers.get(listed.pod), listed),
-  }));
-  return { ...view, members: membersOf(asked) };
+  const leader = leaderOf([...answers.values()].filter((answer) => answer.kind === "status"));
+  const asked = view.members.map((recorded) => {
+    const judged = leader?.members.find(({ nodeId }) => String(nodeId) === recorded.nodeId);
+    const answer = answers.get(recorded.pod);
+    const listed =
+      judged === undefined || answer?.kind !== "status"
+        ? recorded
+        : { ...recorded, ready: judged.shortfall === undefined };
+    return { listed, answer: answerOf(answer, listed, leader) };
+  });
+  return { ...view, members: membersOf(asked), closedAs: (leader ?? view).closedAs };
 }
 
 /**
@@ -59,22 +68,33 @@ export async function withPendingPods(
   return { ...view, members };
 }
 
-function answerOf(answer: PodAnswer | undefined, listed: MemberView): AskedMember["answer"] {
+function answerOf(
+  answer: PodAnswer | undefined,
+  listed: MemberView,
+  leader: AssignedNodeStatus | null,
+): AskedMember["answer"] {
   if (answer === undefined || answer.kind === "forbidden") {
     return { kind: "unasked" };
   }
   // A command that stops the member explains why it is silent or has no leader.
   const blame = commandsIn(listed.problem) === null ? {} : { problem: listed.problem };
-  return answer.kind === "away"
-    ? {
-        kind: "silent",
-        problem: isUnschedulable(listed) ? listed.problem : answer.problem,
-        ...blame,
-      }
-    : { kind: "reported", report: { ...reportOf(answer, listed), ...blame } };
+  if (answer.kind === "away") {
+    const problem = isUnschedulable(listed) ? listed.problem : answer.problem;
+    return { kind: "silent", problem, ...blame };
+  }
+  if (answer.kind === "gauges") {
+    return { kind: "reported", report: { ...reportOfGauges(answer, listed), ...blame } };
+  }
+  if (answer.status.state === "Unassigned") {
+    return { kind: "silent", problem: listed.problem || "waits for an identity" };
+  }
+  const report = reportOfStatus(answer.status, leader);
+  const isReady = report.ready && listed.ready;
+  const problem = report.problem || (isReady ? "" : listed.problem);
+  return { kind: "reported", report: { ...report, problem, ...(!isReady && blame) } };
 }
 
-function reportOf(
+function reportOfGauges(
   { gauges, notReadyReason }: Extract<PodAnswer, { kind: "gauges" }>,
   listed: MemberView,
 ): MemberReport {

@@ -112,6 +112,23 @@ export function membersOf(members: readonly AskedMember[]): readonly MemberView[
   });
 }
 
+/** Only the member itself can report its commit index. */
+export function hasAnswered({ commit }: MemberView): boolean {
+  return commit !== null;
+}
+
+/** Returns the voters, the number of ready ones, and a text such as "2 of 3 voters ready". */
+export function votersOf(members: readonly MemberView[]): {
+  readonly voters: readonly MemberView[];
+  readonly ready: number;
+  readonly count: string;
+} {
+  const voters = members.filter(({ role }) => role === "Leader" || role === "Voter");
+  const ready = voters.filter((voter) => voter.ready).length;
+  const count = `${ready} of ${voters.length} voter${voters.length === 1 ? "" : "s"} ready`;
+  return { voters, ready, count };
+}
+
 /** If several members believe that they lead, the one with the highest term counts. */
 export function newestLeader<Claim extends { readonly term: number | null }>(
   claims: readonly Claim[],

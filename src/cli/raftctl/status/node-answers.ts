@@ -19,13 +19,12 @@ import { adminsOfCluster } from "../clusters/own-cluster.ts";
 import { type OwnNode, ownNodeFor } from "../shell/own-node.ts";
 import { parseEndpoints } from "../connect/parse-endpoints.ts";
 import { adminSecurity, localSecurity } from "../connect/tls-options.ts";
-import { logFolder } from "../../../operator/local-host/local-host.ts";
 import {
   adminEndpoints,
+  awayAdvice,
   clientUrls,
   endpointsLine,
   findCluster,
-  unattended,
 } from "../clusters/local-clusters.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 import { readCommandNote } from "../../../utils/failed-command.ts";
@@ -101,7 +100,7 @@ async function problemOf(error: AdminError, { security = null }: AdminEndpoint):
       }
       const problem = await connectionProblem(detail.address, security);
       return problem === null
-        ? `the connection to ${detail.address} broke: ${cause.details}`
+        ? `the connection to ${detail.address} broke`
         : `cannot connect to ${detail.address}: ${connectionText(problem)}`;
     }
     case RPC_CODE.DEADLINE_EXCEEDED:
@@ -162,7 +161,7 @@ export async function askedOf(context: CommandContext): Promise<Asked> {
       return await askedFromPod(context, ownNode);
     }
     const cluster = await findCluster(context);
-    const advice = unattended(context, cluster) ?? `the logs are in ${logFolder(cluster.folder)}`;
+    const advice = awayAdvice(context, cluster);
     const security = localSecurity(context, cluster.tls?.admin);
     const endpoints = await adminEndpoints(cluster);
     return {

@@ -6,6 +6,8 @@ import type { PodAnswer } from "./kubernetes-members.ts";
 import { parseGauges } from "./node-gauges.ts";
 import type { ForwardedPods } from "../clusters/forwarded-pods.ts";
 import type { PodProxy } from "../clusters/pod-proxy.ts";
+import { raft } from "../../../gen/proto.js";
+import { AdminError, type NodeStatus, statusFrom } from "../../../operator/admin/admin-client.ts";
 
 /**
  * The timeout of a request to a pod. It is enough for a working pod, and short so that a pod that
@@ -17,7 +19,7 @@ const FAILED_READINESS = /^\[-\]linearizable_read failed: (.+)$/m;
 
 type Route = Pick<ForwardedPods, "send">;
 
-/** Reads the metrics and the readiness of the members' pods through the API server. */
+/** Reads the status of the members' pods through the API server. */
 export class PodReader {
   readonly #proxy: Route;
   readonly #forwards: Route;
@@ -53,10 +55,10 @@ export class PodReader {
     signal: AbortSignal,
   ): Promise<PodAnswer> {
     const known = this.#working.get(podName);
-    const failures: Exclude<PodAnswer, { kind: "gauges" }>[] = [];
+    const failures: Extract<PodAnswer, { problem: string }>[] = [];
     for (const route of routes[0] === known || known === undefined ? routes : routes.toReversed()) {
       const answer = await askPod(route, podName, signal);
-      if (answer.kind === "gauges") {
+      if (!("problem" in answer)) {
         this.#working.set(podName, route);
         return answer;
       }
@@ -86,6 +88,10 @@ async function askPod(route: Route, podName: string, signal: AbortSignal): Promi
   const get = (path: string): ReturnType<Route["send"]> =>
     route.send({ podName, port: HTTP_PORT }, { path, timeoutMs: ANSWER_MAX_MS }, signal);
   try {
+    const status = decodeStatus((await get("/status")).text, podName);
+    if (status !== null) {
+      return { kind: "status", status };
+    }
     const [metrics, readiness] = await Promise.all([get("/metrics"), get("/readyz")]);
     if (metrics.status !== 200) {
       return { kind: "away", problem: `does not answer: ${metrics.text.trim()}` };
@@ -102,5 +108,20 @@ async function askPod(route: Route, podName: string, signal: AbortSignal): Promi
     }
     const kind = error.code === "FORBIDDEN" ? "forbidden" : "away";
     return { kind, problem: error.message };
+  }
+}
+
+/** Returns null if the text is not a status, such as the error page of a member of 0.7.0. */
+function decodeStatus(text: string, podName: string): NodeStatus | null {
+  const { StatusResponse } = raft.v1;
+  try {
+    // The round trip gives each field its type and its default, as the admin port would.
+    const bytes = StatusResponse.encode(JSON.parse(text)).finish();
+    return statusFrom(StatusResponse.decode(bytes), podName);
+  } catch (error) {
+    if (error instanceof SyntaxError || error instanceof TypeError || error instanceof AdminError) {
+      return null;
+    }
+    throw error;
   }
 }

@@ -9,13 +9,13 @@ import {
   viewOfResource,
   viewToJson,
 } from "./cluster-view.ts";
-import type { VolumeUse } from "./member-view.ts";
 import { secondsOption, timeoutSeconds, withValue } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { withAdminDetails } from "./admin-details.ts";
 import { hasIntegrityProblem } from "./differences.ts";
-import { findings, warningsOf } from "./findings.ts";
+import { assess } from "./assessment.ts";
+import { warningsOf } from "./findings.ts";
 import { lastCheckLines } from "./last-checks.ts";
 import { machineFacts, machineProblems, machineView } from "./machine-view.ts";
 import { LiveScreen } from "../shell/live-screen.ts";
@@ -24,7 +24,6 @@ import { PodReader } from "./pod-answers.ts";
 import { MemberChanges } from "./member-changes.ts";
 import { drawMembers, fit } from "./member-table.ts";
 import { askNodes, askedOf, describeAll, requirePods } from "./node-answers.ts";
-import { askVolumes, withVolumes } from "./node-volumes.ts";
 import { pause } from "../../../utils/pause.ts";
 import type { Screen } from "../shell/terminal.ts";
 
@@ -56,7 +55,6 @@ type ClusterReader = (options: { readonly deadlineMs: number }) => Promise<Clust
 const WATCH_DEADLINE_MS = 2000;
 const CHANGES_SHOWN = 8;
 const NO_NOTES: ReadonlyMap<string, string> = new Map();
-const NO_VOLUMES: ReadonlyMap<string, VolumeUse> = new Map();
 
 /**
  * Runs `raftctl status`. The exit code is 0 only if every node responds, is ready and keeps up with
@@ -105,10 +103,14 @@ export async function status(context: CommandContext): Promise<ExitCode> {
   if (away !== "") {
     terminal.note(away);
   }
-  const machine = machineView(view);
-  const problems = machineProblems(machine).map((sentence) => `warning: ${sentence}`);
-  [...warnings, ...problems, ...findings(context, view)].forEach((line) => terminal.note(line));
-  if (hasIntegrityProblem(view) || (machine?.writeDifference ?? null) !== null) {
+  const assessed = assess(context, view);
+  [
+    ...(assessed.nextStep === null ? [] : [assessed.nextStep]),
+    ...warnings,
+    ...assessed.warnings.map((sentence) => `warning: ${sentence}`),
+    ...assessed.findings,
+  ].forEach((line) => terminal.note(line));
+  if (hasIntegrityProblem(view) || (machineView(view)?.writeDifference ?? null) !== null) {
     return EXIT_CODE.io;
   }
   if (away !== "") {
@@ -160,12 +162,9 @@ async function readerOf(context: CommandContext): Promise<ClusterReader> {
     }
     const { endpoints, advice } = command.flags.has("watch") ? asked : requirePods(asked);
     const options = { deadlineMs, signal: context.signal };
-    const [answers, volumes] = await Promise.all([
-      askNodes(endpoints, options),
-      command.flags.has("watch") ? askVolumes(endpoints, options) : NO_VOLUMES,
-    ]);
+    const answers = await askNodes(endpoints, options);
     const away = answers.filter(({ status }) => status === null);
-    const view = withVolumes(viewOfAnswers(asked.name, answers, asked.resource), volumes);
+    const view = viewOfAnswers(asked.name, answers, asked.resource);
     return {
       view: asked.clients === null ? view : { ...view, clients: asked.clients },
       away: away.length === 0 ? "" : describeAll(away, advice),
@@ -194,10 +193,10 @@ async function kubernetesReader(
     ({ name } = resource.metadata);
     const recorded = viewOfResource(resource, Date.now());
     const answers = await pods.ask(resource, signal);
-    // Metrics are requested from the pods through the API server. If no pod responds, the
+    // The pods are asked through the API server. If no pod responds, the
     // route may be at fault rather than the pods, so the status that the operator wrote to the
     // RaftCluster is shown instead (except with --watch).
-    const isReached = [...answers.values()].some(({ kind }) => kind === "gauges");
+    const isReached = [...answers.values()].some((answer) => !("problem" in answer));
     const asked =
       isReached || command.flags.has("watch") ? withAnswers(recorded, answers) : recorded;
     const view = await withPendingPods(asked, clusters, signal);

@@ -1,9 +1,10 @@
 import type { KeyList, KeyView } from "../../../../src/cli/raftctl/live/key-views.ts";
-import type { LiveMessage, LiveState } from "../../../../src/cli/raftctl/live/live-state.ts";
+import type { LiveState, Reply } from "../../../../src/cli/raftctl/live/live-state.ts";
 import { LivePage } from "../../page/live-page.ts";
 import { commandOf } from "../../../support/programs.ts";
 import { TestCa } from "../../../support/test-certificates.ts";
 import { raftCluster, waitReady } from "../clients.ts";
+import { poll } from "../../../support/poll.ts";
 import { mustRun } from "../command.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { untilEncrypted } from "./tls.ts";
@@ -44,7 +45,7 @@ export const LIVE_PAGE: Scenario = {
     const page = await LivePage.open({ ...process.env, ...environment }, where);
     try {
       await step("the page shows each member with its volume", async () => {
-        const { members, writes } = await readState(page);
+        const { members, writes } = await ask<LiveState>(page, "state");
         const shown = members.filter(({ ready, volume }) => ready && volume !== null);
         check(
           writes.kind === "working" && shown.length === 3,
@@ -60,6 +61,8 @@ export const LIVE_PAGE: Scenario = {
 
 /** Checks that the page shows a key, the first one with its beginning, and the value. */
 export async function checkKey(page: LivePage, pair: typeof PAIR): Promise<void> {
+  // The page chooses the member for keys from the state that it has last shown.
+  await ask<LiveState>(page, "state");
   const { keys } = await ask<KeyList>(page, `keys?prefix=${pair.key.slice(0, 4)}`);
   const [key] = keys;
   check(key?.name === pair.key, `it shows the keys ${JSON.stringify(keys)}`);
@@ -67,25 +70,10 @@ export async function checkKey(page: LivePage, pair: typeof PAIR): Promise<void>
   check(value.kind === "found" && value.text === pair.value, `it shows ${JSON.stringify(value)}`);
 }
 
-/** The first message of the stream. */
-async function readState({ address }: LivePage): Promise<LiveState> {
-  const { body } = await fetch(`${address}live`);
-  const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
-  let text = "";
-  while (!text.includes("\n")) {
-    const { value } = (await reader?.read()) ?? {};
-    check(value !== undefined, `the stream ended after ${JSON.stringify(text)}`);
-    text += value;
-  }
-  await reader?.cancel();
-  const message = JSON.parse(text.slice(0, text.indexOf("\n"))) as LiveMessage;
-  check(message.kind === "state", `it shows ${text}`);
-  return message.state;
-}
-
 async function ask<T>({ address }: LivePage, question: string): Promise<T> {
-  const response = await fetch(`${address}${question}`);
-  const text = await response.text();
-  check(response.ok, `${question}: ${text}`);
-  return JSON.parse(text) as T;
+  return await poll(`the answer to ${question}`, async () => {
+    const reply = (await (await fetch(`${address}${question}`)).json()) as Reply<T>;
+    check(reply.kind !== "problem", `${question}: ${JSON.stringify(reply)}`);
+    return reply.kind === "answer" ? reply.value : null;
+  });
 }

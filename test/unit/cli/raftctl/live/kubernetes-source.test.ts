@@ -10,7 +10,7 @@ import { parseCommandLine } from "../../../../../src/cli/raftctl/shell/command-l
 import type { CommandContext } from "../../../../../src/cli/raftctl/shell/context.ts";
 import { kubernetesSource } from "../../../../../src/cli/raftctl/live/kubernetes-source.ts";
 import type { LiveSource } from "../../../../../src/cli/raftctl/live/live-state.ts";
-import { writeStateOf } from "../../../../../src/cli/raftctl/live/write-state.ts";
+import { writeStateOf } from "../../../../../src/cli/raftctl/status/write-state.ts";
 import type { MemberStatus } from "../../../../../src/operator/crd/api-types.ts";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { FakeApiServer } from "../../../../support/fake-api-server.ts";
@@ -20,8 +20,11 @@ import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
 import { serve } from "../../../../support/fake-kv-server.ts";
 import { createTempFolder } from "../../../../support/temp-folder.ts";
 import { selectorLabels } from "../../../../../src/operator/crd/names.ts";
+import { raft } from "../../../../../src/gen/proto.js";
+import { publicStatus } from "../../../../../src/api/admin/public-status.ts";
 
 const SIGNAL = new AbortController().signal;
+const MEMBER = { pod: "demo-0", signal: SIGNAL };
 const RANGE = {
   key: Buffer.from("k"),
   revision: 0,
@@ -105,6 +108,41 @@ function metrics(values: Readonly<Record<string, number>>): string {
     .join("");
 }
 
+it("prefers the members' own status to what the operator has recorded", async () => {
+  const { server, open } = await start({ ready: false, notReadyReason: "an old verdict" });
+  const { NodeState, Role, Pace } = raft.v1;
+  const paces = [Pace.PACE_KEEPING_UP, Pace.PACE_STALLED, Pace.PACE_KEEPING_UP];
+  const paths = new Set<string>();
+  server.proxy = (pod, { path }) => {
+    paths.add(path);
+    const nodeId = Number(/\d/.exec(pod)) + 1;
+    const shown = publicStatus({
+      state: NodeState.RUNNING,
+      storeId: "s",
+      clusterId: "c",
+      nodeId,
+      role: nodeId === 1 ? Role.LEADER : Role.FOLLOWER,
+      term: 3,
+      ready: true,
+      closedAs: "target",
+      diskBytes: 10,
+      diskLimitBytes: 100,
+      members: nodeId === 1 ? paces.map((pace, at) => ({ nodeId: at + 1, pace })) : [],
+    });
+    return { status: 200, body: JSON.stringify(shown) };
+  };
+
+  const { view } = await (await open()).read(SIGNAL);
+
+  expect(view.members).toMatchObject([
+    { role: "Leader", ready: true, volume: { usedBytes: 10, limitBytes: 100 } },
+    { ready: false, problem: "it responds to the leader, but its log does not advance" },
+    { ready: true, problem: "" },
+  ]);
+  expect(writeStateOf(view)).toMatchObject({ kind: "closed", closedAs: "target" });
+  expect([...paths]).toEqual(["/status"]);
+});
+
 it("calls a volume full as long as its member does", async () => {
   const { server, open } = await start();
   const space = { raft_storage_free_bytes: 110, raft_storage_margin_bytes: 100 };
@@ -145,7 +183,7 @@ it("takes a member's own verdict from its pod, and the leader's from the operato
     { ready: false, problem: "the disk hangs" },
     { ready: false, problem: "its log has stalled" },
   ]);
-  expect(writeStateOf(view.members)).toEqual({
+  expect(writeStateOf(view)).toEqual({
     kind: "unknown",
     why: "demo-0 leads; 1 of 3 voters ready, and a write takes 2",
   });
@@ -187,7 +225,7 @@ it("still uses the proxy for a user who may not forward ports, and tries it firs
       50, 50, 50,
     ]);
   }
-  // The first poll has asked each of the three pods for two pages.
+  // The first poll has asked each of the three pods for at most two pages.
   expect(upgrade.mock.calls.length).toBeLessThanOrEqual(6);
 });
 
@@ -304,7 +342,7 @@ it("reports the cluster's events, each with its last time", async () => {
   ]);
 });
 
-it("reads keys as JSON from a pod that answers", async () => {
+it("reads keys as JSON through the proxy", async () => {
   const { server, open } = await start();
   const policy = { client: "Require", clientCertificates: "None", peers: "Off" };
   server.change("raftclusters", "demo", { status: { tls: { policy } } }, "status");
@@ -312,18 +350,13 @@ it("reads keys as JSON from a pod that answers", async () => {
   server.proxy = (pod, { path, body }) => {
     asked.push([pod, path, body]);
     const kvs = [{ key: "aw==", value: "dg==", mod_revision: "9", version: "2" }];
-    return pod === "https:demo-0:2379"
-      ? null
-      : { status: 200, body: JSON.stringify({ header: { revision: "12" }, kvs }) };
+    return { status: 200, body: JSON.stringify({ header: { revision: "12" }, kvs }) };
   };
 
-  const found = await (await open()).keys.range(RANGE, SIGNAL);
+  const found = await (await open()).keys.range(RANGE, MEMBER);
 
   const request = { key: "aw==", revision: "0", limit: "1", keys_only: false, serializable: false };
-  expect(asked).toEqual([
-    ["https:demo-0:2379", "/v3/kv/range", request],
-    ["https:demo-1:2379", "/v3/kv/range", request],
-  ]);
+  expect(asked).toEqual([["https:demo-0:2379", "/v3/kv/range", request]]);
   expect(found).toMatchObject({
     kind: "rows",
     revision: 12,
@@ -338,9 +371,9 @@ it("tells removed history from other refusals", async () => {
   server.proxy = () => ({ status: 400, body: JSON.stringify({ code: 11, message }) });
   const { keys } = await open();
 
-  expect(await keys.range(RANGE, SIGNAL)).toEqual({ kind: "compacted" });
+  expect(await keys.range(RANGE, MEMBER)).toEqual({ kind: "compacted" });
   message = "etcdserver: mvcc: required revision is a future revision";
-  await expect(keys.range(RANGE, SIGNAL)).rejects.toThrow(`demo-0: ${message}`);
+  await expect(keys.range(RANGE, MEMBER)).rejects.toThrow("does not exist yet");
 });
 
 it.each([
@@ -375,7 +408,7 @@ it.each([
   const { keys } = await open();
 
   for (const _ of [1, 2]) {
-    expect(await keys.range(RANGE, SIGNAL)).toMatchObject({ rows: [{ key: RANGE.key }] });
+    expect(await keys.range(RANGE, MEMBER)).toMatchObject({ rows: [{ key: RANGE.key }] });
   }
   expect(anonymous).toBe(asked);
 });
@@ -407,7 +440,7 @@ it("uses port-forwards and the Secret where clients must have a certificate", as
     ),
   });
 
-  const found = await (await open()).keys.range(RANGE, SIGNAL);
+  const found = await (await open()).keys.range(RANGE, MEMBER);
 
   expect(found).toMatchObject({ kind: "rows", rows: [{ value: Buffer.from("v") }] });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { ChangeLog } from "../../../../../src/cli/raftctl/live/change-log.ts";
 import type { Change, WriteState } from "../../../../../src/cli/raftctl/live/live-state.ts";
 import { parseGauges, volumeUseOf } from "../../../../../src/cli/raftctl/status/node-gauges.ts";
-import { writeStateOf } from "../../../../../src/cli/raftctl/live/write-state.ts";
+import { writeStateOf } from "../../../../../src/cli/raftctl/status/write-state.ts";
 import type { MemberView } from "../../../../../src/cli/raftctl/status/member-view.ts";
 import { member, silent, view } from "../member-views.ts";
 
@@ -16,8 +16,7 @@ describe("whether writes work", () => {
       [LEADER, member(), member()],
       {
         kind: "working",
-        leader: "demo-0",
-        reserve: "3 of 3 voters ready; 1 may fail",
+        why: "demo-0 leads; 3 of 3 voters ready; 1 may fail",
         isReduced: false,
       },
     ],
@@ -26,27 +25,37 @@ describe("whether writes work", () => {
       [LEADER, member(), AWAY],
       {
         kind: "working",
-        leader: "demo-0",
-        reserve: "2 of 3 voters ready; if one more fails, writes stop until it is back",
+        why: "demo-0 leads; 2 of 3 voters ready; if one more fails, writes stop until it is back",
         isReduced: true,
       },
     ],
     [
       "nobody leads",
-      [member(), AWAY, AWAY],
+      [member(), { ...AWAY, pod: "demo-1" }, AWAY],
       {
-        kind: "failing",
+        kind: "noMajority",
+        missing: ["demo-1", "demo-2"],
         why: "there is no leader: 1 of 3 voters ready, and electing one takes 2",
       },
     ],
     [
       "a volume is full",
       [LEADER, member({ pod: "demo-1", spaceShortage: "1 MiB is free" })],
-      { kind: "failing", why: "the volume of demo-1 is short: 1 MiB is free" },
+      { kind: "full", why: "the volume of demo-1 is short: 1 MiB is free" },
+    ],
+    [
+      "only the leader cannot be asked",
+      [AWAY, member(), member()],
+      { kind: "unknown", why: "no leader answers; 2 of 3 voters ready" },
+    ],
+    [
+      "only the operator's record is known",
+      [member({ role: "Leader", commit: null })],
+      { kind: "unknown", why: "no member answers; the operator last recorded that demo-0 leads" },
     ],
     ["nothing is known", [silent()], { kind: "unknown", why: "no member answers" }],
   ])("if %s", (_name, members, expected) => {
-    expect(writeStateOf(members)).toEqual(expected);
+    expect(writeStateOf({ members })).toEqual(expected);
   });
 });
 

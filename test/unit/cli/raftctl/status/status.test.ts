@@ -194,7 +194,7 @@ describe("status", () => {
     expect(ran.notes).toBe(
       [
         `${stopping}: ${stopping} answers: this node is stopping`,
-        `${broken}: the connection to ${broken} broke: read ECONNRESET`,
+        `${broken}: the connection to ${broken} broke`,
         "127.0.0.1:1: cannot connect to 127.0.0.1:1: connection refused\n",
       ].join("; "),
     );
