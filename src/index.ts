@@ -78,8 +78,16 @@ export {
   type Term,
   type TermResult,
 } from "./raft/index.ts";
-export { Member, startMember } from "./process/member/member.ts";
+export {
+  listenForPeers,
+  type ListenOptions,
+  type PeerNetwork,
+} from "./process/member/listen-for-peers.ts";
+export { Member } from "./process/member/member.ts";
+export { type MemberEndedCode, MemberEndedError } from "./process/member/member-ended-error.ts";
 export type { MemberOptions } from "./process/member/member-options.ts";
+export type { MemberStatus } from "./process/member/member-status.ts";
+export { startMember } from "./process/member/start-member.ts";
 export { ConfigurationError } from "./process/process-outcome.ts";
 export {
   type StateMachineErrorCode,

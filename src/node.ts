@@ -456,6 +456,15 @@ export class RaftNode {
     );
   }
 
+  /**
+   * Returns true once this node has applied its own removal, or a member has refused it as removed.
+   * It will never be a member again.
+   */
+  isRemoved(): boolean {
+    const book = this.#dependencies.storage.memberBook();
+    return this.#parts.peers.isRemoved || isRemovedMember(this.#options.nodeId, book);
+  }
+
   /** Returns true if this node is the leader and has not stopped. */
   isLeader(): boolean {
     return !this.#isStopped && this.#parts.core.isLeader();

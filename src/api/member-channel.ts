@@ -147,7 +147,7 @@ function send<Request, Response>(
   });
 }
 
-export function openMemberChannel(
+function openMemberChannel(
   address: string,
   outgoing: OutgoingSecurity,
   limits: ChannelLimits = {},

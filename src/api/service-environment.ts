@@ -15,6 +15,18 @@ import type { UserMeters } from "./tenants/user-meters.ts";
 import type { Activity } from "./usage/activity.ts";
 import type { WatchHubs } from "./watch/watch-hubs.ts";
 
+/** What the peer port needs of a member that finds its cluster by asking its peers. */
+export interface FounderPort {
+  /** The sorted addresses with which the member would found a cluster, including its own. */
+  readonly founders: readonly string[];
+  /** The cluster id in the member's options, or null if they have none. */
+  readonly clusterId: string | null;
+  /** True if the volume was filled from a backup, and belonged to no cluster at the start. */
+  readonly isRestored: boolean;
+  /** Is called whenever a member of any cluster opens a stream of messages to this one. */
+  noteDial(): void;
+}
+
 /**
  * The settings and shared objects that the node's process passes to every gRPC service when it
  * creates the service.
@@ -34,8 +46,8 @@ export interface ServiceEnvironment extends NodeAccess {
   readonly version: string;
   /** True for the built-in key-value state machine, and false for a custom state machine. */
   readonly isKv: boolean;
-  /** True for a member that `startMember` runs inside another program. */
-  readonly isEmbedded?: boolean;
+  /** Only a member that `startMember` runs inside another program has this. */
+  readonly founder?: FounderPort | undefined;
   /** The value of `--advertise-peer-address`, or null if that option is not set. */
   readonly advertisePeerAddress: string | null;
   readonly requestTimeoutMs: number;

@@ -377,8 +377,12 @@ export const VOLUMES: {
   readonly name: string;
   readonly Describe: Method<"unary", typeof raft.v1.DescribeVolumeRequest, typeof raft.v1.DescribeVolumeResponse>;
   readonly Enrol: Method<"unary", typeof raft.v1.EnrolVolumeRequest, typeof raft.v1.EnrolVolumeResponse>;
+  readonly Promote: Method<"unary", typeof raft.v1.ChangeMemberRequest, typeof raft.v1.ChangeMemberResponse>;
+  readonly Remove: Method<"unary", typeof raft.v1.ChangeMemberRequest, typeof raft.v1.ChangeMemberResponse>;
 } = {
   name: "raft.v1.Volumes",
   Describe: { name: "Describe", path: "/raft.v1.Volumes/Describe", shape: "unary", request: raft.v1.DescribeVolumeRequest, response: raft.v1.DescribeVolumeResponse },
   Enrol: { name: "Enrol", path: "/raft.v1.Volumes/Enrol", shape: "unary", request: raft.v1.EnrolVolumeRequest, response: raft.v1.EnrolVolumeResponse },
+  Promote: { name: "Promote", path: "/raft.v1.Volumes/Promote", shape: "unary", request: raft.v1.ChangeMemberRequest, response: raft.v1.ChangeMemberResponse },
+  Remove: { name: "Remove", path: "/raft.v1.Volumes/Remove", shape: "unary", request: raft.v1.ChangeMemberRequest, response: raft.v1.ChangeMemberResponse },
 };

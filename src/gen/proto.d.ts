@@ -21029,6 +21029,9 @@ export namespace raft {
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
 
+            /** DescribeVolumeRequest knowsRestored. */
+            knowsRestored: boolean;
+
             /**
              * Encodes the specified DescribeVolumeRequest message. Does not implicitly {@link raft.v1.DescribeVolumeRequest.verify|verify} messages.
              * @param message DescribeVolumeRequest message or plain object to encode
@@ -21052,6 +21055,9 @@ export namespace raft {
 
             /** Properties of a DescribeVolumeRequest. */
             interface $Properties {
+
+                /** DescribeVolumeRequest knowsRestored */
+                knowsRestored?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -21098,6 +21104,15 @@ export namespace raft {
             /** DescribeVolumeResponse nodeId. */
             nodeId: number;
 
+            /** DescribeVolumeResponse isRestored. */
+            isRestored: boolean;
+
+            /** DescribeVolumeResponse founders. */
+            founders: string[];
+
+            /** DescribeVolumeResponse wantedClusterId. */
+            wantedClusterId: string;
+
             /**
              * Encodes the specified DescribeVolumeResponse message. Does not implicitly {@link raft.v1.DescribeVolumeResponse.verify|verify} messages.
              * @param message DescribeVolumeResponse message or plain object to encode
@@ -21140,6 +21155,15 @@ export namespace raft {
                 /** DescribeVolumeResponse nodeId */
                 nodeId?: (number|null);
 
+                /** DescribeVolumeResponse isRestored */
+                isRestored?: (boolean|null);
+
+                /** DescribeVolumeResponse founders */
+                founders?: (string[]|null);
+
+                /** DescribeVolumeResponse wantedClusterId */
+                wantedClusterId?: (string|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -21173,6 +21197,12 @@ export namespace raft {
             /** EnrolVolumeRequest storeId. */
             storeId: string;
 
+            /** EnrolVolumeRequest clusterId. */
+            clusterId: string;
+
+            /** EnrolVolumeRequest wantsVote. */
+            wantsVote: boolean;
+
             /**
              * Encodes the specified EnrolVolumeRequest message. Does not implicitly {@link raft.v1.EnrolVolumeRequest.verify|verify} messages.
              * @param message EnrolVolumeRequest message or plain object to encode
@@ -21202,6 +21232,12 @@ export namespace raft {
 
                 /** EnrolVolumeRequest storeId */
                 storeId?: (string|null);
+
+                /** EnrolVolumeRequest clusterId */
+                clusterId?: (string|null);
+
+                /** EnrolVolumeRequest wantsVote */
+                wantsVote?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -21266,6 +21302,132 @@ export namespace raft {
 
             /** Shape of an EnrolVolumeResponse. */
             type $Shape = raft.v1.EnrolVolumeResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ChangeMemberRequest.
+         * @deprecated Use raft.v1.ChangeMemberRequest.$Properties instead.
+         */
+        interface IChangeMemberRequest extends raft.v1.ChangeMemberRequest.$Properties {
+        }
+
+        /** Represents a ChangeMemberRequest. */
+        class ChangeMemberRequest {
+
+            /**
+             * Constructs a new ChangeMemberRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ChangeMemberRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ChangeMemberRequest clusterId. */
+            clusterId: string;
+
+            /** ChangeMemberRequest nodeId. */
+            nodeId: number;
+
+            /**
+             * Encodes the specified ChangeMemberRequest message. Does not implicitly {@link raft.v1.ChangeMemberRequest.verify|verify} messages.
+             * @param message ChangeMemberRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ChangeMemberRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ChangeMemberRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ChangeMemberRequest & raft.v1.ChangeMemberRequest.$Shape} ChangeMemberRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ChangeMemberRequest & raft.v1.ChangeMemberRequest.$Shape;
+        }
+
+        namespace ChangeMemberRequest {
+
+            /** Properties of a ChangeMemberRequest. */
+            interface $Properties {
+
+                /** ChangeMemberRequest clusterId */
+                clusterId?: (string|null);
+
+                /** ChangeMemberRequest nodeId */
+                nodeId?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ChangeMemberRequest. */
+            type $Shape = raft.v1.ChangeMemberRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ChangeMemberResponse.
+         * @deprecated Use raft.v1.ChangeMemberResponse.$Properties instead.
+         */
+        interface IChangeMemberResponse extends raft.v1.ChangeMemberResponse.$Properties {
+        }
+
+        /** Represents a ChangeMemberResponse. */
+        class ChangeMemberResponse {
+
+            /**
+             * Constructs a new ChangeMemberResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ChangeMemberResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ChangeMemberResponse reason. */
+            reason: string;
+
+            /** ChangeMemberResponse refusal. */
+            refusal: string;
+
+            /**
+             * Encodes the specified ChangeMemberResponse message. Does not implicitly {@link raft.v1.ChangeMemberResponse.verify|verify} messages.
+             * @param message ChangeMemberResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ChangeMemberResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ChangeMemberResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ChangeMemberResponse & raft.v1.ChangeMemberResponse.$Shape} ChangeMemberResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ChangeMemberResponse & raft.v1.ChangeMemberResponse.$Shape;
+        }
+
+        namespace ChangeMemberResponse {
+
+            /** Properties of a ChangeMemberResponse. */
+            interface $Properties {
+
+                /** ChangeMemberResponse reason */
+                reason?: (string|null);
+
+                /** ChangeMemberResponse refusal */
+                refusal?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ChangeMemberResponse. */
+            type $Shape = raft.v1.ChangeMemberResponse.$Properties;
         }
 
         /**

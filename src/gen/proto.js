@@ -52411,6 +52411,7 @@ export const raft = $root.raft = (() => {
             /**
              * Properties of a DescribeVolumeRequest.
              * @typedef {Object} raft.v1.DescribeVolumeRequest.$Properties
+             * @property {boolean|null} [knowsRestored] DescribeVolumeRequest knowsRestored
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -52443,6 +52444,14 @@ export const raft = $root.raft = (() => {
             };
 
             /**
+             * DescribeVolumeRequest knowsRestored.
+             * @member {boolean} knowsRestored
+             * @memberof raft.v1.DescribeVolumeRequest
+             * @instance
+             */
+            DescribeVolumeRequest.prototype.knowsRestored = false;
+
+            /**
              * Encodes the specified DescribeVolumeRequest message. Does not implicitly {@link raft.v1.DescribeVolumeRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.DescribeVolumeRequest
@@ -52458,6 +52467,8 @@ export const raft = $root.raft = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
+                if (message.knowsRestored != null && $Object.hasOwnProperty.call(message, "knowsRestored") && message.knowsRestored !== false)
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.knowsRestored);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -52482,7 +52493,7 @@ export const raft = $root.raft = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -52500,7 +52511,19 @@ export const raft = $root.raft = (() => {
                         _end = $undefined;
                         break;
                     }
-                    reader.skipType(tag & 7, _depth, tag);
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.knowsRestored = value;
+                            else
+                                delete message.knowsRestored;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
                         $util.makeProp(message, "$unknowns", false);
                         (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
@@ -52530,6 +52553,9 @@ export const raft = $root.raft = (() => {
              * @property {number|null} [highestNodeId] DescribeVolumeResponse highestNodeId
              * @property {number|null} [configurationIndex] DescribeVolumeResponse configurationIndex
              * @property {number|null} [nodeId] DescribeVolumeResponse nodeId
+             * @property {boolean|null} [isRestored] DescribeVolumeResponse isRestored
+             * @property {Array.<string>|null} [founders] DescribeVolumeResponse founders
+             * @property {string|null} [wantedClusterId] DescribeVolumeResponse wantedClusterId
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -52556,6 +52582,7 @@ export const raft = $root.raft = (() => {
              */
             const DescribeVolumeResponse = function (properties) {
                 this.members = [];
+                this.founders = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -52611,6 +52638,30 @@ export const raft = $root.raft = (() => {
             DescribeVolumeResponse.prototype.nodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * DescribeVolumeResponse isRestored.
+             * @member {boolean} isRestored
+             * @memberof raft.v1.DescribeVolumeResponse
+             * @instance
+             */
+            DescribeVolumeResponse.prototype.isRestored = false;
+
+            /**
+             * DescribeVolumeResponse founders.
+             * @member {Array.<string>} founders
+             * @memberof raft.v1.DescribeVolumeResponse
+             * @instance
+             */
+            DescribeVolumeResponse.prototype.founders = $util.emptyArray;
+
+            /**
+             * DescribeVolumeResponse wantedClusterId.
+             * @member {string} wantedClusterId
+             * @memberof raft.v1.DescribeVolumeResponse
+             * @instance
+             */
+            DescribeVolumeResponse.prototype.wantedClusterId = "";
+
+            /**
              * Encodes the specified DescribeVolumeResponse message. Does not implicitly {@link raft.v1.DescribeVolumeResponse.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.DescribeVolumeResponse
@@ -52639,6 +52690,13 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.configurationIndex);
                 if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && (typeof message.nodeId === "object" ? message.nodeId.low || message.nodeId.high : message.nodeId !== 0))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.nodeId);
+                if (message.isRestored != null && $Object.hasOwnProperty.call(message, "isRestored") && message.isRestored !== false)
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.isRestored);
+                if (message.founders != null && message.founders.length)
+                    for (let i = 0; i < message.founders.length; ++i)
+                        writer.uint32(/* id 8, wireType 2 =*/66).string(message.founders[i]);
+                if (message.wantedClusterId != null && $Object.hasOwnProperty.call(message, "wantedClusterId") && message.wantedClusterId !== "")
+                    writer.uint32(/* id 9, wireType 2 =*/74).string(message.wantedClusterId);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -52736,6 +52794,32 @@ export const raft = $root.raft = (() => {
                                 delete message.nodeId;
                             continue;
                         }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isRestored = value;
+                            else
+                                delete message.isRestored;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.founders && message.founders.length))
+                                message.founders = [];
+                            message.founders.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.wantedClusterId = value;
+                            else
+                                delete message.wantedClusterId;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -52763,6 +52847,8 @@ export const raft = $root.raft = (() => {
              * @typedef {Object} raft.v1.EnrolVolumeRequest.$Properties
              * @property {string|null} [address] EnrolVolumeRequest address
              * @property {string|null} [storeId] EnrolVolumeRequest storeId
+             * @property {string|null} [clusterId] EnrolVolumeRequest clusterId
+             * @property {boolean|null} [wantsVote] EnrolVolumeRequest wantsVote
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -52811,6 +52897,22 @@ export const raft = $root.raft = (() => {
             EnrolVolumeRequest.prototype.storeId = "";
 
             /**
+             * EnrolVolumeRequest clusterId.
+             * @member {string} clusterId
+             * @memberof raft.v1.EnrolVolumeRequest
+             * @instance
+             */
+            EnrolVolumeRequest.prototype.clusterId = "";
+
+            /**
+             * EnrolVolumeRequest wantsVote.
+             * @member {boolean} wantsVote
+             * @memberof raft.v1.EnrolVolumeRequest
+             * @instance
+             */
+            EnrolVolumeRequest.prototype.wantsVote = false;
+
+            /**
              * Encodes the specified EnrolVolumeRequest message. Does not implicitly {@link raft.v1.EnrolVolumeRequest.verify|verify} messages.
              * @function encode
              * @memberof raft.v1.EnrolVolumeRequest
@@ -52830,6 +52932,10 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.address);
                 if (message.storeId != null && $Object.hasOwnProperty.call(message, "storeId") && message.storeId !== "")
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.storeId);
+                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.clusterId);
+                if (message.wantsVote != null && $Object.hasOwnProperty.call(message, "wantsVote") && message.wantsVote !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.wantsVote);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -52890,6 +52996,24 @@ export const raft = $root.raft = (() => {
                                 message.storeId = value;
                             else
                                 delete message.storeId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clusterId = value;
+                            else
+                                delete message.clusterId;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.wantsVote = value;
+                            else
+                                delete message.wantsVote;
                             continue;
                         }
                     }
@@ -53046,6 +53170,318 @@ export const raft = $root.raft = (() => {
             };
 
             return EnrolVolumeResponse;
+        })();
+
+        v1.ChangeMemberRequest = (function() {
+
+            /**
+             * Properties of a ChangeMemberRequest.
+             * @typedef {Object} raft.v1.ChangeMemberRequest.$Properties
+             * @property {string|null} [clusterId] ChangeMemberRequest clusterId
+             * @property {number|null} [nodeId] ChangeMemberRequest nodeId
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ChangeMemberRequest.
+             * @memberof raft.v1
+             * @interface IChangeMemberRequest
+             * @augments raft.v1.ChangeMemberRequest.$Properties
+             * @deprecated Use raft.v1.ChangeMemberRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ChangeMemberRequest.
+             * @typedef {raft.v1.ChangeMemberRequest.$Properties} raft.v1.ChangeMemberRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ChangeMemberRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a ChangeMemberRequest.
+             * @constructor
+             * @param {raft.v1.ChangeMemberRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ChangeMemberRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ChangeMemberRequest clusterId.
+             * @member {string} clusterId
+             * @memberof raft.v1.ChangeMemberRequest
+             * @instance
+             */
+            ChangeMemberRequest.prototype.clusterId = "";
+
+            /**
+             * ChangeMemberRequest nodeId.
+             * @member {number} nodeId
+             * @memberof raft.v1.ChangeMemberRequest
+             * @instance
+             */
+            ChangeMemberRequest.prototype.nodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified ChangeMemberRequest message. Does not implicitly {@link raft.v1.ChangeMemberRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ChangeMemberRequest
+             * @static
+             * @param {raft.v1.ChangeMemberRequest.$Properties} message ChangeMemberRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ChangeMemberRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && (typeof message.nodeId === "object" ? message.nodeId.low || message.nodeId.high : message.nodeId !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.nodeId);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ChangeMemberRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ChangeMemberRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ChangeMemberRequest & raft.v1.ChangeMemberRequest.$Shape} ChangeMemberRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ChangeMemberRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ChangeMemberRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clusterId = value;
+                            else
+                                delete message.clusterId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ChangeMemberRequest;
+        })();
+
+        v1.ChangeMemberResponse = (function() {
+
+            /**
+             * Properties of a ChangeMemberResponse.
+             * @typedef {Object} raft.v1.ChangeMemberResponse.$Properties
+             * @property {string|null} [reason] ChangeMemberResponse reason
+             * @property {string|null} [refusal] ChangeMemberResponse refusal
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ChangeMemberResponse.
+             * @memberof raft.v1
+             * @interface IChangeMemberResponse
+             * @augments raft.v1.ChangeMemberResponse.$Properties
+             * @deprecated Use raft.v1.ChangeMemberResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ChangeMemberResponse.
+             * @typedef {raft.v1.ChangeMemberResponse.$Properties} raft.v1.ChangeMemberResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ChangeMemberResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a ChangeMemberResponse.
+             * @constructor
+             * @param {raft.v1.ChangeMemberResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ChangeMemberResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ChangeMemberResponse reason.
+             * @member {string} reason
+             * @memberof raft.v1.ChangeMemberResponse
+             * @instance
+             */
+            ChangeMemberResponse.prototype.reason = "";
+
+            /**
+             * ChangeMemberResponse refusal.
+             * @member {string} refusal
+             * @memberof raft.v1.ChangeMemberResponse
+             * @instance
+             */
+            ChangeMemberResponse.prototype.refusal = "";
+
+            /**
+             * Encodes the specified ChangeMemberResponse message. Does not implicitly {@link raft.v1.ChangeMemberResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ChangeMemberResponse
+             * @static
+             * @param {raft.v1.ChangeMemberResponse.$Properties} message ChangeMemberResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ChangeMemberResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.reason != null && $Object.hasOwnProperty.call(message, "reason") && message.reason !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.reason);
+                if (message.refusal != null && $Object.hasOwnProperty.call(message, "refusal") && message.refusal !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.refusal);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ChangeMemberResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ChangeMemberResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ChangeMemberResponse & raft.v1.ChangeMemberResponse.$Shape} ChangeMemberResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ChangeMemberResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ChangeMemberResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.reason = value;
+                            else
+                                delete message.reason;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.refusal = value;
+                            else
+                                delete message.refusal;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ChangeMemberResponse;
         })();
 
         v1.VolumeOwner = (function() {

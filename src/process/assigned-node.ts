@@ -3,14 +3,10 @@ import type { RunningNode } from "../api/node-access.ts";
 import type { MemberAccess } from "../api/process-control.ts";
 import { servedNodeOf } from "../api/served-node.ts";
 import type { NodeMetrics } from "../core/node-metrics.ts";
-import { FORMAT_VERSIONS, PEER_FORMAT_MIN } from "../model/format-versions.ts";
 import { DEFAULT_RAFT_NODE_LIMITS, RaftNode } from "../node.ts";
-import type { RulesVersions } from "../state-machine/types.ts";
-import { GrpcTransport } from "../transport/grpc-transport.ts";
-import { Http2Dialer } from "../transport/http2-dialer.ts";
+import type { GrpcTransport } from "../transport/grpc-transport.ts";
 import type { TransportMetrics } from "../transport/transport-metrics.ts";
 import type { AdmittedStream, ClientRules, Introduction } from "../transport/types.ts";
-import { MIB } from "../utils/byte-units.ts";
 import { announcedVersion } from "./hosting/rules-choice.ts";
 import type {
   AssignedOptions,
@@ -19,13 +15,8 @@ import type {
   MachineKind,
 } from "./machines/machine-kind.ts";
 import { proposalBytesFor } from "./memory/memory-plan.ts";
+import { createTransport } from "./peer-transport.ts";
 
-/**
- * The most messages that may be queued for one peer, in each of its two lanes (send queues). If a
- * peer falls further behind, the entries are sent to it again later.
- */
-const PEER_QUEUE_MESSAGES_MAX = 4096;
-const PEER_QUEUE_BYTES_MAX = 16 * MIB;
 /**
  * The share of the volume that applied entries may take in the Raft log. The log exists twice on
  * disk while a compaction drops its old part.
@@ -93,7 +84,9 @@ export class AssignedNode {
     const created = await dependencies.kind.create(options, dependencies);
     const { stateMachine, rulesVersions } = created;
     const { limits } = options;
-    const transport = createTransport(options, { ...dependencies, rulesVersions });
+    const rulesVersion =
+      rulesVersions === null ? undefined : announcedVersion(rulesVersions, options);
+    const transport = createTransport({ ...options, rulesVersion }, dependencies);
     const node = new RaftNode(
       {
         ...options.identity,
@@ -154,55 +147,4 @@ export class AssignedNode {
     await this.node.close();
     await this.served.stateMachine.close();
   }
-}
-
-function createTransport(
-  options: AssignedOptions,
-  dependencies: AssignedNodeDependencies & { readonly rulesVersions: RulesVersions | null },
-): GrpcTransport {
-  const { storage, clock, logger, transportMetrics, introduction } = dependencies;
-  const { authorization, accepts, security, peersChanged, rulesVersions } = dependencies;
-  const { isAbandoned, abandoned, admitted, clientRules } = dependencies;
-  const { nodeId, clusterId } = options.identity;
-  const { storeId } = storage.identity();
-  const known = storage.memberBook().members.find((member) => member.nodeId === nodeId);
-  const address = options.advertisePeerAddress ?? known?.address ?? "";
-  return new GrpcTransport(
-    {
-      clusterId,
-      self: { nodeId, address, storeId },
-      versions: { min: PEER_FORMAT_MIN, max: FORMAT_VERSIONS.max },
-      ...(rulesVersions === null ? {} : { rulesVersion: announcedVersion(rulesVersions, options) }),
-      tickMs: options.tickMs,
-      electionTimeoutMs: options.electionTicks * options.tickMs,
-      queueMessagesMax: PEER_QUEUE_MESSAGES_MAX,
-      // The send queue for each peer has extra room for one Raft message of the maximum size. Most
-      // of such a message is one client's request, so the extra room is derived from the request
-      // size limit.
-      queueBytesMax: PEER_QUEUE_BYTES_MAX + 2 * options.limits.requestBytesMax,
-      epochStart: Date.now() * 1000,
-    },
-    {
-      dialer: new Http2Dialer({ authorization, accepts, security }),
-      identify: async (peer, { signal = new AbortController().signal }) => {
-        // The gRPC client is loaded lazily, so that it does not delay a node's start.
-        const { identifyPeer } = await import("../api/admin/describe-volume.ts");
-        return await identifyPeer(peer, {
-          authorization: authorization(),
-          security: security(),
-          signal,
-        });
-      },
-      introduction,
-      peersChanged,
-      isAbandoned,
-      abandoned,
-      admitted,
-      clientRules,
-      clock,
-      random: Math.random,
-      logger,
-      metrics: transportMetrics,
-    },
-  );
 }

@@ -18,6 +18,7 @@ import type {
   MemberDivergence,
   ProcessControl,
   ProcessStatus,
+  ReadinessResult,
 } from "../api/process-control.ts";
 import { AssignedNode } from "./assigned-node.ts";
 import {
@@ -46,6 +47,7 @@ import {
   type Ending,
   isEnding,
   type ProcessState,
+  type Retirement,
   toEnding,
   toWithdrawn,
   type WithdrawalCause,
@@ -99,6 +101,8 @@ export class NodeProcess implements ProcessControl {
   readonly #readinessTimer: Disposable;
   readonly #outcome: Promise<ProcessOutcome>;
   #settle: (outcome: ProcessOutcome) => void = () => undefined;
+  #retirement: Retirement | null = null;
+  #onRetired: (retirement: Retirement) => void = () => undefined;
   #assigned: AssignedNode | null = null;
   /** True while the Raft node may apply entries. It outlasts a withdrawal by the last batch. */
   #isNodeRunning = false;
@@ -199,6 +203,32 @@ export class NodeProcess implements ProcessControl {
   /** Resolves when the process has ended; never rejects. */
   get outcome(): Promise<ProcessOutcome> {
     return this.#outcome;
+  }
+
+  /** The node with its state machine, even if it is withdrawn or closed. */
+  get assigned(): AssignedNode | null {
+    return this.#assigned;
+  }
+
+  /** Why this member will never serve again, or null. A shutdown does not count. */
+  get retirement(): Retirement | null {
+    return this.#retirement;
+  }
+
+  /** Calls `listener` as soon as there is a `retirement`, which may be at once. */
+  whenRetired(listener: (retirement: Retirement) => void): void {
+    this.#onRetired = listener;
+    if (this.#retirement !== null) {
+      listener(this.#retirement);
+    }
+  }
+
+  get requiresLogin(): boolean {
+    return this.#clients.rules.authMode === "Require";
+  }
+
+  readiness(): ReadinessResult {
+    return this.#readiness.check();
   }
 
   /**
@@ -414,7 +444,7 @@ export class NodeProcess implements ProcessControl {
     if (refusal !== null) {
       throw new RpcError(RPC_CODE.FAILED_PRECONDITION, refusal);
     }
-    this.#withdraw(`this node begins the new cluster ${clusterId}`);
+    this.#withdraw(`this node begins the new cluster ${clusterId}`, { isRecovering: true });
     try {
       await this.#integrity.close();
       await this.#assigned?.node.close();
@@ -705,7 +735,17 @@ export class NodeProcess implements ProcessControl {
     this.#state = toWithdrawn(this.#state, sentence, cause);
     this.#dependencies.logger.error("this member is withdrawn from service", { sentence });
     this.#ports.publishReadiness();
+    if (cause.isRecovering !== true) {
+      this.#retire({ code: cause.isAbandoned ? "ABANDONED" : "WITHDRAWN", sentence });
+    }
     void this.#followMembership();
+  }
+
+  #retire(retirement: Retirement): void {
+    if (this.#retirement === null) {
+      this.#retirement = retirement;
+      this.#onRetired(retirement);
+    }
   }
 
   /**
@@ -715,9 +755,15 @@ export class NodeProcess implements ProcessControl {
    */
   #followMembership(): Promise<void> {
     this.#integrity.noteMember();
+    if (this.#assigned?.node.isRemoved() === true) {
+      const { nodeId, clusterId } = this.#assigned.node.position();
+      const sentence = `node ${nodeId} was removed from cluster ${clusterId}, and its id is never used again: to join again, start with an empty folder`;
+      this.#retire({ code: "REMOVED", sentence });
+    }
     const canServe = withdrawalOf(this.#state) === null && !this.#integrity.isUnfit;
     const isMember =
       canServe &&
+      this.#retirement === null &&
       !this.#bar.isBarred &&
       this.#assigned?.node.isMember() === true &&
       // The first snapshot makes a node a member on disk shortly before its users are loaded.

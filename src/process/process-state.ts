@@ -20,6 +20,14 @@ export interface Withdrawal {
 export interface WithdrawalCause {
   readonly divergence?: MemberDivergence;
   readonly isAbandoned?: true;
+  /** The member only pauses, and is about to restart as the first one of a new cluster. */
+  readonly isRecovering?: true;
+}
+
+/** Why a member will never serve again, although its process goes on. */
+export interface Retirement {
+  readonly code: "REMOVED" | "ABANDONED" | "WITHDRAWN";
+  readonly sentence: string;
 }
 
 /**

@@ -16,7 +16,7 @@ import { createGateway } from "../api/gateway/gateway.ts";
 import { createPipelines } from "../api/pipeline/pipelines.ts";
 import { createPortServices } from "../api/services/port-services.ts";
 import type { ProcessControl } from "../api/process-control.ts";
-import type { ServiceEnvironment } from "../api/service-environment.ts";
+import type { FounderPort, ServiceEnvironment } from "../api/service-environment.ts";
 import { NOT_DONE_TRAILER } from "../api/status.ts";
 import { isShared } from "../api/tenants/work-share.ts";
 import { AuditLog } from "../api/tracing/audit-log.ts";
@@ -69,8 +69,8 @@ export interface NodeProcessDependencies {
   readonly openError?: unknown;
   /** The results of earlier integrity checks. By default, they are read from the data folder. */
   readonly notes?: IntegrityNotes;
-  /** The addresses of peers that an embedded member knows before it has a member list. */
-  readonly knownPeers?: ReadonlySet<string>;
+  /** Only an embedded member has this, because it finds its cluster without an operator. */
+  readonly founder?: FounderPort & { readonly knownPeers: ReadonlySet<string> };
   readonly adminToken: AdminTokens;
   /** True for an embedded member without a token file, whose admin token anybody can know. */
   readonly hasPublicToken?: boolean;
@@ -126,10 +126,13 @@ export function createTls(
   options: NodeProcessOptions,
   parts: NodeProcessDependencies & Pick<ProcessParts, "assigned">,
 ): NodeTls {
-  const { storage, knownPeers, assigned } = parts;
+  const { storage, founder, assigned } = parts;
   // Each member may have a certificate for its own name alone, and a new member must reach its
   // peers before it has their names in its member list.
-  const others = () => [...(knownPeers ?? []), ...(assigned()?.transport.peerAddresses ?? [])];
+  const others = () => [
+    ...(founder?.knownPeers ?? []),
+    ...(assigned()?.transport.peerAddresses ?? []),
+  ];
   return new NodeTls(
     {
       certificateDir: options.tlsDir,
@@ -216,7 +219,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     ...logins,
     version,
     isKv: parts.kind.hasKeys,
-    isEmbedded: options.stateMachine.kind === "function",
+    founder: parts.founder,
     advertisePeerAddress: options.advertisePeerAddress,
     requestTimeoutMs: options.requestTimeoutMs,
     requestBytesMax: options.limits.requestBytesMax,

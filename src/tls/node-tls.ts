@@ -5,7 +5,7 @@ import { errorText } from "../utils/thrown.ts";
 import { CertificateFolder, type Credentials } from "./certificate-folder.ts";
 import { Entrance, type EntranceOptions } from "./entrance.ts";
 import { ExpiringClients } from "./expiring-clients.ts";
-import type { ClientMode, PeerMode, TlsPolicy } from "./policy.ts";
+import { type ClientMode, INITIAL_POLICY, type PeerMode, type TlsPolicy } from "./policy.ts";
 import type { RevokedName } from "./revoked-names.ts";
 import type { OutgoingSecurity } from "./secure-socket.ts";
 import { readStoredPolicy, storePolicy } from "./stored-policy.ts";
@@ -15,9 +15,9 @@ export interface NodeTlsOptions {
   readonly certificateDir: string | null;
   /**
    * The node's data folder, in which it stores its TLS policy (which connections must use TLS or
-   * show a certificate).
+   * show a certificate). If it is null, nothing is stored.
    */
-  readonly dataDir: string;
+  readonly dataDir: string | null;
   /** The value of `--peer-tls`, which takes precedence over the mode of any policy. */
   readonly peerMode?: PeerMode | null;
   /** The value of `--client-tls`, which takes precedence over the mode of any policy. */
@@ -62,7 +62,7 @@ export interface NodeTlsStatus {
  */
 export class NodeTls {
   readonly expiringClients: ExpiringClients;
-  readonly #dataDir: string;
+  readonly #dataDir: string | null;
   readonly #folder: CertificateFolder | null;
   readonly #dependencies: NodeTlsDependencies;
   readonly #entrances = new Set<Entrance>();
@@ -93,7 +93,7 @@ export class NodeTls {
     this.#folder = path === null ? null : new CertificateFolder({ path }, dependencies);
     this.#fixedPeerMode = options.peerMode ?? null;
     this.#fixedClientMode = options.clientMode ?? null;
-    this.#stored = readStoredPolicy(dataDir);
+    this.#stored = dataDir === null ? INITIAL_POLICY : readStoredPolicy(dataDir);
     this.#policy = this.#withFixedMode(this.#stored);
     if (path === null && this.#policy.client === "Require") {
       dependencies.logger.warn(
@@ -204,7 +204,7 @@ export class NodeTls {
   #change(next: () => TlsPolicy, { isDecision = true } = {}): Promise<void> {
     const changed = this.#storing.then(async () => {
       const policy = next();
-      if (!isDeepStrictEqual(policy, this.#stored)) {
+      if (this.#dataDir !== null && !isDeepStrictEqual(policy, this.#stored)) {
         await storePolicy(this.#dataDir, policy);
         this.#stored = policy;
       }

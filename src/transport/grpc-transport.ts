@@ -110,6 +110,8 @@ export interface GrpcTransportDependencies {
    */
   readonly admitted?: (stream: AdmittedStream) => Promise<void>;
   readonly clientRules?: () => ClientRules;
+  /** Called at the end of `close`, for an owner whose port serves nothing but this transport. */
+  readonly closed?: (() => void) | undefined;
   readonly clock: Clock;
   /** Returns a random number in [0, 1). */
   readonly random: () => number;
@@ -431,6 +433,7 @@ export class GrpcTransport implements Transport {
     this.#messageStreams.failAll(error);
     this.#snapshotStreams.failAll(error);
     await this.#snapshotReceiver.close(error);
+    this.#dependencies.closed?.();
   }
 
   #createLink(peer: PeerAddress): PeerLink {

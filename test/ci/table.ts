@@ -210,6 +210,7 @@ export const SHARDS: Readonly<Record<string, readonly Step[]>> = {
     step("faults", 4, npm("chaos --minutes 2"), "strace"),
     step("faults with rows", 3, npm("chaos --rows"), "strace"),
     step("all features together", 8, npm("chaos --profile together --minutes 5")),
+    step("embedded members", 5, npm("embedded --rounds 3")),
     step("gray failures", 8, npm("gray"), "go", "iptables", "strace"),
   ],
   soak: [step("durability", 1, npm("durability"), "strace"), step("soak", 25, npm("soak"))],

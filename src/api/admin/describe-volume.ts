@@ -1,14 +1,14 @@
 import { VOLUMES } from "../../gen/methods.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
-import { callUnary, isCallError, tokenMetadata } from "../../grpc/unary-client.ts";
+import { isCallError } from "../../grpc/unary-client.ts";
 import type { MemberBook } from "../../storage/types.ts";
 import { PEER_MODE_TRAILER } from "../../tls/policy.ts";
-import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
 import type { PeerIdentity } from "../../transport/types.ts";
-import { openMemberChannel } from "../member-channel.ts";
+import { callMember, type MemberAccess } from "../member-channel.ts";
+import type { ChangeOutcome, Enrolment, MemberChange } from "./enrol-member.ts";
 
 const ANSWER_MS_MAX = 1000;
-const ENROL_MS_MAX = 6000;
+const CHANGE_MS_MAX = 6000;
 
 /**
  * What a member reports about its data volume: the volume's unique id, and the cluster that the
@@ -22,13 +22,11 @@ export interface VolumeDescription {
     readonly book: MemberBook;
     readonly nodeId: number;
   } | null;
-}
-
-export interface VolumeCall {
-  /** The `authorization` header. */
-  readonly authorization: string;
-  readonly security: OutgoingSecurity;
-  readonly signal: AbortSignal;
+  readonly isRestored: boolean;
+  /** The addresses with which the member would found a cluster. It is empty if it does not say. */
+  readonly founders: readonly string[];
+  /** The cluster id in the member's options, or null if they have none. */
+  readonly wantedClusterId: string | null;
 }
 
 /**
@@ -37,16 +35,11 @@ export interface VolumeCall {
  */
 export async function describeVolume(
   address: string,
-  options: VolumeCall,
+  options: MemberAccess,
 ): Promise<VolumeDescription> {
-  const answer = await withChannel(address, options, (channel, call) =>
-    callUnary(channel, {
-      ...call,
-      method: VOLUMES.Describe,
-      request: {},
-      deadline: Date.now() + ANSWER_MS_MAX,
-    }),
-  );
+  const request = { knowsRestored: true };
+  const call = { method: VOLUMES.Describe, request, timeoutMs: ANSWER_MS_MAX };
+  const answer = await callMember(address, call, options);
   const { storeId, clusterId, nodeId, highestNodeId, configurationIndex } = answer;
   const members = answer.members.map((member) => ({
     nodeId: member.nodeId ?? 0,
@@ -54,14 +47,20 @@ export async function describeVolume(
     storeId: member.storeId ?? "",
   }));
   const book = { members, highestNodeId, configurationIndex };
-  return { storeId, cluster: clusterId === "" ? null : { clusterId, book, nodeId } };
+  return {
+    storeId,
+    cluster: clusterId === "" ? null : { clusterId, book, nodeId },
+    isRestored: answer.isRestored,
+    founders: answer.founders,
+    wantedClusterId: answer.wantedClusterId || null,
+  };
 }
 
 /**
  * Asks the member at `address` for its `PeerMode`, without sending the admin token. Rejects if
  * the member does not respond or does not name its mode.
  */
-export async function askPeerMode(address: string, options: VolumeCall): Promise<string> {
+export async function askPeerMode(address: string, options: MemberAccess): Promise<string> {
   try {
     await describeVolume(address, { ...options, authorization: "Bearer none" });
   } catch (error) {
@@ -78,7 +77,7 @@ export async function askPeerMode(address: string, options: VolumeCall): Promise
 }
 
 /** Asks the node at `address` who it is. Rejects if it does not respond or has no cluster. */
-export async function identifyPeer(address: string, options: VolumeCall): Promise<PeerIdentity> {
+export async function identifyPeer(address: string, options: MemberAccess): Promise<PeerIdentity> {
   const { storeId, cluster } = await describeVolume(address, options);
   if (cluster === null) {
     throw new Error("it belongs to no cluster yet");
@@ -92,33 +91,22 @@ export async function identifyPeer(address: string, options: VolumeCall): Promis
  */
 export async function askToEnrol(
   address: string,
-  request: { readonly address: string; readonly storeId: string },
-  options: VolumeCall,
+  request: Enrolment,
+  options: MemberAccess,
 ): Promise<number> {
-  const { nodeId } = await withChannel(address, options, (channel, call) =>
-    callUnary(channel, {
-      ...call,
-      method: VOLUMES.Enrol,
-      request,
-      deadline: Date.now() + ENROL_MS_MAX,
-    }),
-  );
-  return nodeId;
+  const call = { method: VOLUMES.Enrol, request, timeoutMs: CHANGE_MS_MAX };
+  return (await callMember(address, call, options)).nodeId;
 }
 
-async function withChannel<Answer>(
+/**
+ * Asks the member at `address` to promote or remove a member. Rejects with a CallError if it does
+ * not respond or does not lead, or if the change has to be repeated.
+ */
+export async function askToChange(
   address: string,
-  { authorization, security, signal }: VolumeCall,
-  ask: (
-    channel: ReturnType<typeof openMemberChannel>,
-    call: { readonly signal: AbortSignal; readonly metadata: ReturnType<typeof tokenMetadata> },
-  ) => Promise<Answer>,
-): Promise<Answer> {
-  const channel = openMemberChannel(address, security);
-  try {
-    const metadata = tokenMetadata(authorization.replace(/^Bearer /, ""));
-    return await ask(channel, { signal, metadata });
-  } finally {
-    channel.close();
-  }
+  { kind, ...request }: MemberChange,
+  options: MemberAccess,
+): Promise<ChangeOutcome> {
+  const method = kind === "promote" ? VOLUMES.Promote : VOLUMES.Remove;
+  return await callMember(address, { method, request, timeoutMs: CHANGE_MS_MAX }, options);
 }

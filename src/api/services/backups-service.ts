@@ -2,11 +2,11 @@ import { BACKUPS } from "../../gen/methods.ts";
 import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, streamMethod, unaryMethod } from "../../grpc/rpc.ts";
-import { type Clock, yieldToIo } from "../../utils/clock.ts";
+import type { Clock } from "../../utils/clock.ts";
 import type { AdminToken } from "../admin-token.ts";
 import type { MemberAuth } from "../auth/member-auth.ts";
 import { tellTimeIfAsked } from "../maintenance/tell-time.ts";
-import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "../maintenance/snapshot-file.ts";
+import { backupFile } from "../maintenance/backup-file.ts";
 import { SnapshotReaders } from "../maintenance/snapshot-readers.ts";
 import type { NodeAccess } from "../node-access.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
@@ -59,36 +59,12 @@ async function* responses(
   { signal, stopping }: RpcContext,
   { access, version, memberAuth }: BackupsDependencies,
 ): AsyncIterable<raft.v1.SaveBackupResponse.$Shape> {
-  const { node, backups } = access.running();
-  if (backups === undefined) {
-    throw new RpcError(RPC_CODE.UNIMPLEMENTED, "this node runs the key-value store");
-  }
   const checkWanted = (): void => {
     signal.throwIfAborted();
     if (stopping.aborted) {
       throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
     }
   };
-  await using backup = await backups.open(signal);
-  // A batch that is written but not yet reported as applied may be the first to use a newer format
-  // or newer rules, which the file must name.
-  while (node.status().applied < backup.index) {
-    checkWanted();
-    await yieldToIo();
-  }
-  const { clusterId, formats } = node.status();
-  const header = {
-    program: version,
-    formatVersion: formats.used,
-    clusterId,
-    revision: backup.index,
-    stateMachine: { ...backups.describe(), requiresLogin: memberAuth?.status().mode === "Require" },
-  };
-  for await (const piece of snapshotFile(header, backup.chunks)) {
-    for (let at = 0; at < piece.length; at += SNAPSHOT_CHUNK_BYTES) {
-      checkWanted();
-      yield { blob: piece.subarray(at, at + SNAPSHOT_CHUNK_BYTES) };
-    }
-  }
-  yield { stateHash: backup.hash() };
+  const requiresLogin = memberAuth?.status().mode === "Require";
+  yield* backupFile(access.running(), { version, requiresLogin, signal, checkWanted });
 }

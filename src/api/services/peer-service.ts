@@ -5,7 +5,7 @@ import { assertNever } from "../../utils/assert.ts";
 import type { RpcService } from "../../grpc/rpc.ts";
 import { RPC_CODE, type RpcCode, RpcError } from "../../grpc/rpc-error.ts";
 import type { NodeAccess } from "../node-access.ts";
-import type { ServiceRegistration } from "../service-environment.ts";
+import type { FounderPort, ServiceRegistration } from "../service-environment.ts";
 import { toRaftStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
@@ -17,7 +17,13 @@ export const registration: ServiceRegistration = {
  * `raft.v1.Transport`: passes the calls of the peer port to the transport, which decodes them
  * itself.
  */
-export function createPeerService({ access }: { readonly access: NodeAccess }): RpcService {
+export function createPeerService({
+  access,
+  founder,
+}: {
+  readonly access: Pick<NodeAccess, "transport">;
+  readonly founder?: FounderPort | undefined;
+}): RpcService {
   return {
     name: TRANSPORT.name,
     toStatus: (error) =>
@@ -30,7 +36,10 @@ export function createPeerService({ access }: { readonly access: NodeAccess }): 
       {
         kind: "stream",
         name: TRANSPORT.Messages.name,
-        call: (requests, context) => access.transport().serveMessages(requests, context),
+        call: (requests, context) => {
+          founder?.noteDial();
+          return access.transport().serveMessages(requests, context);
+        },
       },
       {
         kind: "stream",

@@ -1,14 +1,20 @@
 import { VOLUMES } from "../../gen/methods.ts";
 import type { raft } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { type RpcService, unaryMethod } from "../../grpc/rpc.ts";
+import { type RpcMethod, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import { isPassingRefusal } from "../../core/members/peer-changes.ts";
-import { enrolMember } from "../admin/enrol-member.ts";
+import type { MemberBook, StoreIdentity } from "../../storage/types.ts";
+import { changeMember, enrolMember } from "../admin/enrol-member.ts";
 import type { ProcessControl } from "../process-control.ts";
-import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
+import type { ServedNode } from "../served-node.ts";
+import type {
+  FounderPort,
+  ServiceEnvironment,
+  ServiceRegistration,
+} from "../service-environment.ts";
 import { toRaftStatus } from "../status.ts";
 
-const ENROL_MS_MAX = 5000;
+const CHANGE_MS_MAX = 5000;
 
 export const registration: ServiceRegistration = {
   port: "peer",
@@ -17,52 +23,84 @@ export const registration: ServiceRegistration = {
 
 /**
  * Creates `raft.v1.Volumes`, which reports the id of this node's data volume and the cluster that
- * the volume belongs to. Members that start without a Kubernetes operator call it, and a new
- * embedded member gets its node id from it.
+ * the volume belongs to. Members that start without a Kubernetes operator call it, and embedded
+ * members ask their leader for membership changes through it.
  */
 export function createVolumesService({
   control,
   clock,
   access,
-  isEmbedded,
-}: Pick<ServiceEnvironment, "clock" | "isEmbedded"> & {
+  founder,
+}: Pick<ServiceEnvironment, "clock" | "founder"> & {
   readonly control: Pick<ProcessControl, "status">;
   readonly access: Pick<ServiceEnvironment, "running">;
 }): RpcService {
+  const change = async <Answer>(
+    make: (node: ServedNode, deadlineMs: number) => Promise<Answer>,
+  ): Promise<Answer> => {
+    if (founder === undefined) {
+      throw new RpcError(RPC_CODE.UNIMPLEMENTED, "only embedded members change their own peers");
+    }
+    try {
+      return await make(access.running().node, clock.now() + CHANGE_MS_MAX);
+    } catch (cause) {
+      throw isPassingRefusal(cause)
+        ? new RpcError(RPC_CODE.ABORTED, "the membership cannot be changed yet", { cause })
+        : cause;
+    }
+  };
+  const changeOne =
+    (kind: "promote" | "remove") =>
+    ({ clusterId, nodeId }: raft.v1.ChangeMemberRequest) =>
+      change((node, deadlineMs) => changeMember(node, { kind, clusterId, nodeId }, deadlineMs));
   return {
     name: VOLUMES.name,
     toStatus: toRaftStatus,
     methods: [
-      unaryMethod(
-        VOLUMES.Describe,
-        async (): Promise<raft.v1.DescribeVolumeResponse.$Properties> => {
-          const { identity, node } = control.status();
-          const { storeId } = identity;
-          if (identity.kind === "unassigned") {
-            return { storeId };
-          }
-          if (node === null) {
-            throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is starting");
-          }
-          const { members, highestNodeId, configurationIndex } = node.memberBook;
-          const { clusterId, nodeId } = identity;
-          const book = { members: [...members], highestNodeId, configurationIndex };
-          return { storeId, clusterId, nodeId, ...book };
-        },
-      ),
-      unaryMethod(VOLUMES.Enrol, async (request) => {
-        if (isEmbedded !== true) {
-          throw new RpcError(RPC_CODE.UNIMPLEMENTED, "only embedded members add their own peers");
-        }
-        try {
-          const deadlineMs = clock.now() + ENROL_MS_MAX;
-          return { nodeId: await enrolMember(access.running().node, request, deadlineMs) };
-        } catch (cause) {
-          throw isPassingRefusal(cause)
-            ? new RpcError(RPC_CODE.ABORTED, "another membership change came first", { cause })
-            : cause;
-        }
+      describeMethod(founder, () => {
+        const { identity, node } = control.status();
+        return { identity, book: node?.memberBook ?? null };
       }),
+      unaryMethod(VOLUMES.Enrol, async (request) => ({
+        nodeId: await change((node, deadlineMs) => enrolMember(node, request, deadlineMs)),
+      })),
+      unaryMethod(VOLUMES.Promote, changeOne("promote")),
+      unaryMethod(VOLUMES.Remove, changeOne("remove")),
     ],
   };
+}
+
+/** Creates the method `Describe`. `volume` returns no member list while the node is starting. */
+export function describeMethod(
+  founder: FounderPort | undefined,
+  volume: () => { readonly identity: StoreIdentity; readonly book: MemberBook | null },
+): RpcMethod {
+  return unaryMethod(
+    VOLUMES.Describe,
+    async ({ knowsRestored }): Promise<raft.v1.DescribeVolumeResponse.$Properties> => {
+      const { identity, book } = volume();
+      const own = {
+        storeId: identity.storeId,
+        founders: [...(founder?.founders ?? [])],
+        wantedClusterId: founder?.clusterId ?? "",
+      };
+      if (identity.kind === "unassigned") {
+        const isRestored = founder?.isRestored === true;
+        if (isRestored && !knowsRestored) {
+          throw new RpcError(
+            RPC_CODE.UNAVAILABLE,
+            "this member has a restored backup, and begins its cluster alone",
+          );
+        }
+        return { ...own, isRestored };
+      }
+      if (book === null) {
+        throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is starting");
+      }
+      const { members, highestNodeId, configurationIndex } = book;
+      const { clusterId, nodeId } = identity;
+      const known = { members: [...members], highestNodeId, configurationIndex };
+      return { ...own, clusterId, nodeId, ...known };
+    },
+  );
 }

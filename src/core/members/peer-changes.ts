@@ -143,7 +143,7 @@ export function isPassingRefusal(error: unknown): boolean {
   );
 }
 
-function checkNodeId(nodeId: NodeId): void {
+export function checkNodeId(nodeId: NodeId): void {
   if (!Number.isSafeInteger(nodeId) || nodeId < 1) {
     throw invalid(`a node id must be an integer from 1, found ${String(nodeId)}`);
   }

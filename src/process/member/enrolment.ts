@@ -1,9 +1,11 @@
-import { askToEnrol, type VolumeCall } from "../../api/admin/describe-volume.ts";
+import { askToEnrol } from "../../api/admin/describe-volume.ts";
+import type { MemberAccess } from "../../api/member-channel.ts";
+import type { Enrolment } from "../../api/admin/enrol-member.ts";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { isCallError } from "../../grpc/unary-client.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { ConfigurationError } from "../process-outcome.ts";
-import type { FoundingPlan } from "./founding-plan.ts";
+import type { EnrolPlan } from "./begin-cluster.ts";
 
 /**
  * Asks the members in turn to add this one as a learner, which only the leader does. Returns the
@@ -12,13 +14,13 @@ import type { FoundingPlan } from "./founding-plan.ts";
  * @throws ConfigurationError if the cluster refuses this member.
  */
 export async function enrol(
-  { address, storeId }: { readonly address: string; readonly storeId: string },
-  plan: Extract<FoundingPlan, { readonly kind: "enrol" }>,
-  { logger, ...call }: VolumeCall & { readonly logger: Logger },
+  { address, storeId, wantsVote }: Omit<Enrolment, "clusterId">,
+  { addresses, clusterId }: EnrolPlan,
+  { logger, ...call }: MemberAccess & { readonly logger: Logger },
 ): Promise<number | null> {
-  for (const peer of plan.addresses) {
+  for (const peer of addresses) {
     try {
-      return await askToEnrol(peer, { address, storeId }, call);
+      return await askToEnrol(peer, { address, storeId, clusterId, wantsVote }, call);
     } catch (err) {
       call.signal.throwIfAborted();
       if (!isCallError(err)) {

@@ -1,10 +1,11 @@
 import { rowStateMachine } from "../../state-machine/rows/row-state-machine.ts";
 import type { StampedRowRules } from "../../state-machine/rows/types.ts";
 import type { CreateStateMachine, StateMachineCore } from "../../state-machine/types.ts";
-import { formatHostPort, isLoopback, parseHostPort } from "../../utils/host-port.ts";
+import { formatHostPort, isLoopback } from "../../utils/host-port.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { type NodeProcessOptions, parseNodeOptions } from "../options.ts";
 import { ConfigurationError } from "../process-outcome.ts";
+import { peerProblems } from "./member-token.ts";
 
 const MEMORY_LIMIT_MIB_DEFAULT = "256";
 
@@ -16,7 +17,10 @@ export interface MemberOptions {
    * must stay the same.
    */
   readonly address: string;
-  /** The addresses of all members that the cluster begins with. This member's may be included. */
+  /**
+   * The addresses of all members that the cluster begins with, or of some members of the cluster to
+   * join. This member's may be included. A cluster of one grows only if they name another member.
+   */
   readonly peers: readonly string[];
   /**
    * The application that is replicated. It has the same shape as the exports of a module for
@@ -25,7 +29,10 @@ export interface MemberOptions {
   readonly stateMachine:
     | StampedRowRules
     | { readonly createStateMachine: CreateStateMachine<StateMachineCore> };
-  /** The id that distinguishes this cluster from others. The default is `raftcluster`. */
+  /**
+   * If this is set, a new cluster gets this id, and the member refuses a folder or peers with
+   * another one. By default, every new cluster gets its own id.
+   */
   readonly clusterId?: string;
   /**
    * The highest version of the state machine that the cluster may switch to, so that the earlier
@@ -33,12 +40,17 @@ export interface MemberOptions {
    */
   readonly maxRulesVersion?: number | undefined;
   /**
+   * Whether a member that joins becomes a voter once it has caught up, which is the default. Set it
+   * to false to stay a learner, or to true to promote an existing learner. A voter stays a voter.
+   */
+  readonly voter?: boolean;
+  /**
    * Any options of `raft-node` by name, such as `admin-token-file`, `tls-dir`, `listen-client` or
    * `tick-ms`. Unlike in `raft-node`, the ports for clients, metrics and administration default to
    * free ports on 127.0.0.1, and the memory limit to 256 MiB.
    */
   readonly nodeOptions?: Readonly<Record<string, string>>;
-  /** Receives the member's log messages. By default, nothing is logged. */
+  /** Receives the member's log messages. By default, errors become process warnings. */
   readonly logger?: Logger;
   /** Aborting this signal ends the wait for the peers at the member's first start. */
   readonly signal?: AbortSignal;
@@ -46,8 +58,6 @@ export interface MemberOptions {
 
 export interface CheckedMemberOptions {
   readonly node: NodeProcessOptions;
-  /** The addresses of the other initial members, without duplicates. */
-  readonly peers: readonly string[];
   /** True if an admin token file is configured. Without one, members may only use loopback. */
   readonly hasToken: boolean;
 }
@@ -59,17 +69,11 @@ export interface CheckedMemberOptions {
  */
 export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions {
   const { folder, address, stateMachine, maxRulesVersion, nodeOptions = {} } = options;
-  const peers = [...new Set(options.peers)].filter((peer) => peer !== address);
   const hasToken = "admin-token-file" in nodeOptions;
-  const problems = [address, ...peers].flatMap((one) => {
-    const parsed = parseHostPort(one);
-    if (parsed === null || parsed.port === 0) {
-      return [`an address must be host:port, found ${JSON.stringify(one)}`];
-    }
-    return hasToken || isLoopback(parsed.host)
-      ? []
-      : [`${one} is not on this machine: set nodeOptions["admin-token-file"] on every member`];
-  });
+  const problems = peerProblems(options, hasToken ? null : 'nodeOptions["admin-token-file"]');
+  if (options.voter !== undefined && typeof options.voter !== "boolean") {
+    problems.push(`voter must be true or false, found ${JSON.stringify(options.voter)}`);
+  }
   const parsed = parseNodeOptions({
     args: Object.entries({
       "listen-peer": address,
@@ -116,7 +120,6 @@ export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions
       : rowStateMachine(stateMachine);
   return {
     node: { ...parsed.options, stateMachine: { kind: "function", create, source: stateMachine } },
-    peers,
     hasToken,
   };
 }

@@ -1,38 +1,38 @@
-import { emitWarning } from "node:process";
-import { AdminToken, bearerTokenIn, type TokenSet } from "../../api/admin-token.ts";
 import type { StateMachineClient } from "../../client/typed-client.ts";
+import { RaftError } from "../../core/errors.ts";
+import { withDeadline } from "../../core/requests/call-options.ts";
 import { CLUSTER_PARTY } from "../../fairness/party.ts";
 import type { Leadership, RaftNode } from "../../node.ts";
 import type { StateMachineDefinition } from "../../state-machine/definition/types.ts";
 import { decodeJson, encodeJson } from "../../state-machine/rows/json.ts";
 import type { StateMachine } from "../../state-machine/types.ts";
 import type { MemberAddress, Storage } from "../../storage/types.ts";
-import { PLAINTEXT_WARNING } from "../../tls/policy.ts";
 import { assertNever } from "../../utils/assert.ts";
-import { SystemClock } from "../../utils/clock.ts";
-import { SILENT_LOGGER } from "../../utils/logger.ts";
-import { AbandonedClusters } from "../identity/abandoned-clusters.ts";
-import { kindOf } from "../machines/choose-kind.ts";
-import { oldHeapBytes } from "../../utils/heap-plan.ts";
-import { planMemory } from "../memory/memory-plan.ts";
-import { NodeProcess } from "../node-process.ts";
-import { openStorage } from "../open-storage.ts";
-import type { ListeningAddresses } from "../ports/listening-addresses.ts";
-import { ConfigurationError } from "../process-outcome.ts";
-import { readVersion } from "../version.ts";
-import { beginCluster } from "./begin-cluster.ts";
-import { createEmbeddedClient, type EmbeddedClientOptions } from "./embedded-client.ts";
-import { checkMemberOptions, type MemberOptions } from "./member-options.ts";
 import { CallDeadline } from "../../utils/call-deadline.ts";
+import type { Logger } from "../../utils/logger.ts";
+import type { NodeProcess } from "../node-process.ts";
+import type { ListeningAddresses } from "../ports/listening-addresses.ts";
+import type { Retirement } from "../process-state.ts";
+import { createEmbeddedClient, type EmbeddedClientOptions } from "./embedded-client.ts";
+import { writeBackup } from "./member-backup.ts";
+import { MemberEndedError } from "./member-ended-error.ts";
+import { type MemberStatus, statusOf } from "./member-status.ts";
+import { type ChangeParts, removeMember } from "./own-changes.ts";
 
-const CLUSTER_ID_DEFAULT = "raftcluster";
 const REQUEST_MS_MAX = 10_000;
-/**
- * The admin token that embedded members use if no token file is configured. It is fixed and public,
- * so such members may communicate only over loopback.
- */
-const LOCAL_TOKEN = "Bearer members-on-one-machine";
-const LOCAL_TOKENS: TokenSet = { current: bearerTokenIn(LOCAL_TOKEN), others: [], retired: [] };
+/** A removed leader's node runs this much longer, to tell the others that its removal is done. */
+const REMOVED_NODE_MS = 1000;
+
+interface MemberParts {
+  readonly process: NodeProcess;
+  readonly storage: Storage;
+  readonly address: string;
+  readonly addresses: ListeningAddresses;
+  readonly call: ChangeParts["call"];
+  /** The member aborts this when it stops serving, with the error for later calls as the reason. */
+  readonly lifetime: AbortController;
+  readonly logger: Logger;
+}
 
 /**
  * A cluster member that is embedded in the calling program. It does what `raft-node` does as a
@@ -40,34 +40,35 @@ const LOCAL_TOKENS: TokenSet = { current: bearerTokenIn(LOCAL_TOKEN), others: []
  */
 export class Member {
   readonly #process: NodeProcess;
-  readonly #storage: Storage;
-  readonly #address: string;
-  readonly #ended = new AbortController();
+  readonly #parts: MemberParts;
+  /** Settles when the folder is closed, and rejects if that was not asked for. */
+  readonly #closed: Promise<void>;
+  #end: MemberEndedError | null = null;
+  /** The number of calls of `leave` that are running or have succeeded. */
+  #leavings = 0;
+  #hasLeft = false;
   /** The addresses at which clients, metrics scrapers, probes and `raftctl` reach this member. */
   readonly addresses: ListeningAddresses;
   /**
-   * Resolves when the member is closed. Rejects if a fatal error, such as a disk failure, has ended
-   * it. The member's folder may then be used again.
+   * Resolves after `close` or `leave`. Rejects with a `MemberEndedError` as soon as the member will
+   * never serve again for any other reason. Call `close` then, to release its ports and its folder.
    */
   readonly ended: Promise<void>;
 
   /**
    * @internal The declarations leave this out, because its types are those of the whole process.
    */
-  constructor(parts: {
-    readonly process: NodeProcess;
-    readonly storage: Storage;
-    readonly address: string;
-    readonly addresses: ListeningAddresses;
-  }) {
+  constructor(parts: MemberParts) {
     this.#process = parts.process;
-    this.#storage = parts.storage;
-    this.#address = parts.address;
+    this.#parts = parts;
     this.addresses = parts.addresses;
-    this.ended = this.#follow();
-    // The member's `ended` promise rejects on a fatal error, and this empty handler keeps that from
-    // being an unhandled rejection. A program that does not await `ended` learns of the failure
-    // from its next call to the member.
+    this.#closed = this.#follow();
+    this.ended = new Promise((resolve, reject) => {
+      this.#closed.then(resolve, reject);
+      parts.process.whenRetired((retirement) => this.#retire(retirement, reject));
+    });
+    // This empty handler keeps the end from being an unhandled rejection. A program that does not
+    // await `ended` learns of it from the logger, and from its next call to the member.
     this.ended.catch(() => undefined);
   }
 
@@ -80,10 +81,11 @@ export class Member {
     return this.#process.running().served.stateMachine;
   }
 
-  /** This member's id and address, to be passed to `addPeer` on the leader. */
+  /** This member's node id, its address and the id of its folder. */
   get self(): MemberAddress {
     const { nodeId } = this.node.position();
-    return { nodeId, address: this.#address, storeId: this.#storage.identity().storeId };
+    const { address, storage } = this.#parts;
+    return { nodeId, address, storeId: storage.identity().storeId };
   }
 
   /**
@@ -96,6 +98,7 @@ export class Member {
     command: unknown,
     { timeoutMs = REQUEST_MS_MAX }: { readonly timeoutMs?: number } = {},
   ): Promise<unknown> {
+    this.#checkNotRetired();
     const deadlineMs = performance.now() + timeoutMs;
     const { node, served } = this.#process.running();
     const { application, trials } = served;
@@ -122,6 +125,7 @@ export class Member {
     request: unknown = null,
     { timeoutMs = REQUEST_MS_MAX }: { readonly timeoutMs?: number } = {},
   ): Promise<unknown> {
+    this.#checkNotRetired();
     await this.node.read({ deadlineMs: performance.now() + timeoutMs });
     using deadline = new CallDeadline({ timeoutMs });
     const answer = await this.node.query(encodeJson(request), { signal: deadline.signal });
@@ -140,7 +144,7 @@ export class Member {
       running: () => this.#process.running().served,
       transport: () => this.#process.running().transport,
     };
-    return createEmbeddedClient(options, { access, ended: this.#ended.signal });
+    return createEmbeddedClient(options, { access, ended: this.#parts.lifetime.signal });
   }
 
   /**
@@ -151,119 +155,127 @@ export class Member {
     return this.node.onLeadershipChange(listener);
   }
 
-  /** Hands leadership over, answers pending requests and closes the folder. Idempotent. */
+  /** Returns what this member knows about itself and its cluster, also after it has ended. */
+  status(): MemberStatus {
+    return statusOf(this.#process, this.#end);
+  }
+
+  /**
+   * Saves everything that was committed before the call to a snapshot file, for `raftctl snapshot
+   * restore`. An existing file is replaced only by a complete one. `timeoutMs` limits the wait for
+   * the leader, and not the writing.
+   *
+   * @throws The errors of `RaftNode.read` and of the file system.
+   */
+  async backup(file: string, options: { readonly timeoutMs?: number } = {}): Promise<void> {
+    if (typeof file !== "string" || file === "") {
+      throw new TypeError(`file must be a path, found ${JSON.stringify(file)}`);
+    }
+    this.#checkNotRetired();
+    await this.node.read(options);
+    await writeBackup(file, this.#process, this.#parts.lifetime.signal);
+  }
+
+  /**
+   * Removes a member from the cluster, whichever member leads. It may be repeated. With this
+   * member's own id, it does what `leave` does.
+   *
+   * @throws RaftError RAFT if the others would have no quorum, and OUTCOME_UNKNOWN at the timeout.
+   */
+  async remove(nodeId: number, options: { readonly timeoutMs?: number } = {}): Promise<void> {
+    this.#checkNotRetired();
+    if (nodeId === this.self.nodeId) {
+      return await this.leave(options);
+    }
+    const call = withDeadline(options, performance.now());
+    await this.#remove(nodeId, call.deadlineMs);
+    // A new member at the same address may ask this one next, which must know of the removal then.
+    await this.node.read({ timeoutMs: options.timeoutMs ?? REQUEST_MS_MAX });
+  }
+
+  /**
+   * Removes this member from its cluster for good, and closes it. Its folder is kept. It may be
+   * repeated, and the member goes on if it fails.
+   *
+   * @throws The errors of `remove`.
+   */
+  async leave(options: { readonly timeoutMs?: number } = {}): Promise<void> {
+    const { deadlineMs } = withDeadline(options, performance.now());
+    const isOut = (): boolean => this.#hasLeft || this.#process.retirement?.code === "REMOVED";
+    this.#leavings += 1;
+    try {
+      if (!isOut()) {
+        this.#checkNotRetired();
+        await this.#remove(this.self.nodeId, deadlineMs);
+      }
+    } catch (error) {
+      // The member may learn of its removal before it gets the leader's response.
+      if (!isOut()) {
+        this.#leavings -= 1;
+        throw error;
+      }
+    }
+    this.#hasLeft = true;
+    await this.close();
+  }
+
+  /**
+   * Hands leadership over, answers pending requests and closes the folder. The member stays in its
+   * cluster. Idempotent. Rejects if a fatal error has stopped the member.
+   */
   async close(): Promise<void> {
     await this.#process.stop();
-    await this.ended;
+    await this.#closed;
+  }
+
+  async #remove(nodeId: number, deadlineMs: number): Promise<void> {
+    const { call, lifetime } = this.#parts;
+    await removeMember(nodeId, { node: this.node, call }, { deadlineMs, signal: lifetime.signal });
+  }
+
+  #checkNotRetired(): void {
+    if (this.#process.retirement !== null) {
+      this.#parts.lifetime.signal.throwIfAborted();
+    }
+  }
+
+  /** The ports stay open until `close`, so that the member's data can still be read out. */
+  #retire({ code, sentence }: Retirement, reject: (error: Error) => void): void {
+    const error = new MemberEndedError(sentence, code);
+    this.#parts.lifetime.abort(error);
+    if (code === "REMOVED") {
+      if (this.#leavings > 0) {
+        return;
+      }
+      this.#parts.logger.error("this member was removed from its cluster", { sentence });
+      setTimeout(() => void this.#process.assigned?.node.close(), REMOVED_NODE_MS).unref();
+    }
+    this.#end = error;
+    reject(error);
   }
 
   async #follow(): Promise<void> {
     const outcome = await this.#process.outcome;
-    this.#ended.abort();
+    this.#parts.lifetime.abort(new RaftError("the member has stopped", { code: "STOPPED" }));
     switch (outcome.kind) {
       case "stopped":
         return;
       case "restarting":
-        throw new Error("the member was told to restart: start it again");
+        throw this.#noteEnd("the member was told to restart: start it again", "RESTARTING");
       case "failed":
         if (outcome.reason !== "unanswered") {
           await this.#process.release();
-          throw new Error(outcome.message);
+          throw this.#noteEnd(outcome.message, "FAILED");
         }
         return;
       default:
         assertNever(outcome);
     }
   }
-}
 
-/**
- * Starts a member in this process, with storage, transport, health and metrics. At the first start
- * it waits until all peers have started, and they begin a cluster together. Later starts continue
- * from the folder. A member that an existing cluster does not know waits for a leader, which gives
- * it an id and adds it as a learner.
- *
- * @throws ConfigurationError, StorageError (LOCKED if the folder is in use) or ListenError.
- */
-export async function startMember(options: MemberOptions): Promise<Member> {
-  const { node, peers, hasToken } = checkMemberOptions(options);
-  const { address, clusterId = CLUSTER_ID_DEFAULT, logger = SILENT_LOGGER } = options;
-  const clock = new SystemClock();
-  const limitBytes = node.memoryLimitBytes ?? 0;
-  // The heap does not count against the member's memory limit, because it belongs to the program
-  // that embeds the member.
-  const plan = planMemory({ limitBytes, heapLimitBytes: 0, sharedOldBytes: oldHeapBytes() });
-  if (plan.kind === "limitTooSmall") {
-    throw new ConfigurationError(plan.problem);
-  }
-  const adminToken = hasToken
-    ? new AdminToken({ path: node.adminTokenFile }, { clock, logger })
-    : {
-        accepts: (authorization: string | null) => authorization === LOCAL_TOKEN,
-        authorization: () => LOCAL_TOKEN,
-        tokens: () => LOCAL_TOKENS,
-      };
-  const crashPoint = (): void => undefined;
-  const kind = kindOf(node.stateMachine);
-  const storage = await openStorage(node, { kind, memory: plan.plan, logger, crashPoint });
-  // The default logger is silent, and the program's owner must still learn of trouble with TLS.
-  const warn = (message: string): void =>
-    options.logger === undefined
-      ? emitWarning(message, "RaftClusterWarning")
-      : logger.warn(message);
-  const knownPeers = new Set(peers);
-  const process = new NodeProcess(node, {
-    knownPeers,
-    hasPublicToken: !hasToken,
-    kind,
-    storage,
-    adminToken,
-    abandoned: new AbandonedClusters(
-      { adminTokenFile: null, dataDir: node.dataDir },
-      { clock, logger },
-    ),
-    memory: plan.plan,
-    memoryLimitBytes: () => limitBytes,
-    clock,
-    logger,
-    version: readVersion(),
-    crashPoint,
-  });
-  const member = new Member({ process, storage, address, addresses: await process.start() });
-  try {
-    const identity = storage.identity();
-    if (identity.kind === "unassigned") {
-      const { storeId } = identity;
-      const signal = options.signal ?? new AbortController().signal;
-      const self = { clusterId, address, storeId, peers };
-      await beginCluster(self, {
-        process,
-        knownPeers,
-        warn,
-        authorization: () => adminToken.authorization(),
-        signal,
-        logger,
-      });
-    } else if (identity.clusterId !== clusterId) {
-      throw new ConfigurationError(
-        `the folder ${options.folder} belongs to cluster ${identity.clusterId}, not to ${clusterId}`,
-      );
-    }
-    // This call is made only for its check: it throws if the node has refused to start because its
-    // data folder is a copy of another member's.
-    process.running();
-    if (process.tls.isPlaintextByDefault) {
-      warn(PLAINTEXT_WARNING);
-    }
-    const outgoing = process.tls.outgoing();
-    if (outgoing.kind === "impossible") {
-      warn(
-        `this member cannot reach its peers, because ${outgoing.reason}; give it a tls-dir with valid files, or set peer-tls=Off to return to plaintext`,
-      );
-    }
-    return member;
-  } catch (error) {
-    await member.close().catch(() => undefined);
-    throw error;
+  #noteEnd(message: string, code: MemberEndedError["code"]): MemberEndedError {
+    const error = new MemberEndedError(message, code);
+    this.#end ??= error;
+    return error;
   }
 }

@@ -1,9 +1,9 @@
 import {
   askPeerMode,
   describeVolume,
-  type VolumeCall,
   type VolumeDescription,
 } from "../../api/admin/describe-volume.ts";
+import type { MemberAccess } from "../../api/member-channel.ts";
 
 export interface PeerAnswer extends VolumeDescription {
   /** True if the peer was asked whether it encrypts its own connections, and does not. */
@@ -15,7 +15,7 @@ export interface PeerAnswer extends VolumeDescription {
  * TLS. The admin token is sent in plaintext only to a peer that says that it does the same, so a
  * wrong certificate never makes a new cluster fall back to plaintext.
  */
-export async function surveyPeer(peer: string, secure: VolumeCall): Promise<PeerAnswer> {
+export async function surveyPeer(peer: string, secure: MemberAccess): Promise<PeerAnswer> {
   const plain = { ...secure, security: { kind: "plaintext" } } as const;
   const [byTls] = await Promise.allSettled([askPeerMode(peer, secure)]);
   if (byTls.status === "fulfilled") {

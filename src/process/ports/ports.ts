@@ -10,7 +10,7 @@ import {
 import { OpenFilesWatch, WATCHED_FILES_MAX } from "../../utils/open-files.ts";
 import type { ClientMemory } from "../../grpc/client-memory.ts";
 import type { ConnectionSharesDependencies } from "../../grpc/connection-shares.ts";
-import { GrpcFront } from "../../grpc/grpc-front.ts";
+import { GrpcFront, type GrpcFrontOptions } from "../../grpc/grpc-front.ts";
 import type { HttpService } from "../../grpc/http/http-exchange.ts";
 import type { ReceiveWindows } from "../../grpc/http2/frame-receiver.ts";
 import type { RetiredTokens } from "../../grpc/retired-credentials.ts";
@@ -87,6 +87,15 @@ export const PEER_WINDOWS: ReceiveWindows = {
   connectionBytes: 8 * 1024 * 1024,
 };
 
+export const PEER_PORT_LIMITS: Pick<
+  GrpcFrontOptions,
+  "requestBytesMax" | "requestsBytesMax" | "windows"
+> = {
+  requestBytesMax: PEER_REQUEST_BYTES_MAX,
+  requestsBytesMax: PEER_REQUESTS_BYTES_MAX,
+  windows: PEER_WINDOWS,
+};
+
 /** Besides the client port, there are the ports for peers, administration and probes. */
 const OTHER_PORTS_COUNT = 3;
 
@@ -138,9 +147,11 @@ export class Ports {
       admin: entranceOf({ port: "admin" }),
       peer: entranceOf({ port: "peer" }),
     };
-    const requestsBytesMax = {
-      client: dependencies.clientRequestsBytesMax,
-      peer: PEER_REQUESTS_BYTES_MAX,
+    const { requestBytesMax } = options.limits;
+    const limits = {
+      client: { requestBytesMax, requestsBytesMax: dependencies.clientRequestsBytesMax },
+      admin: { requestBytesMax },
+      peer: PEER_PORT_LIMITS,
     };
     const front = (
       port: "client" | "admin" | "peer",
@@ -151,13 +162,10 @@ export class Ports {
         {
           port,
           address,
-          requestBytesMax:
-            port === "peer" ? PEER_REQUEST_BYTES_MAX : options.limits.requestBytesMax,
-          ...(port === "admin" ? {} : { requestsBytesMax: requestsBytesMax[port] }),
+          ...limits[port],
           requestTimeoutMs: options.requestTimeoutMs,
           connectionsMax: port === "client" ? clientConnectionsMax : connectionsMax,
           connectionStreamsMax: options.limits.connectionStreamsMax,
-          ...(port === "peer" ? { windows: PEER_WINDOWS } : {}),
         },
         {
           services: dependencies.services[port],

@@ -47,6 +47,12 @@ async function start(at: number, options: Partial<MemberOptions> = {}): Promise<
   return member;
 }
 
+/** Founds a cluster of one, and restarts it with the peers that allow it to grow. */
+async function startFirst(): Promise<Member> {
+  await (await start(0, { peers: [] })).close();
+  return await start(0, { nodeOptions: STEADY_NODE });
+}
+
 describe("members in a program's own process", () => {
   it("begin a cluster together, and go on after each has restarted", async () => {
     const members = await Promise.all([0, 1, 2].map((at) => start(at)));
@@ -83,7 +89,7 @@ describe("members in a program's own process", () => {
     await member.close();
 
     await expect(start(0, { clusterId: "other" })).rejects.toThrow(
-      /belongs to cluster raftcluster, not to other/,
+      /belongs to cluster \w{32}, not to other/,
     );
     expect(await (await start(0)).propose(1)).toBe(1);
   });
@@ -108,7 +114,7 @@ describe("members in a program's own process", () => {
   });
 
   it("join a cluster that exists, once another member adds them", async () => {
-    const first = await start(0, { peers: [] });
+    const first = await startFirst();
     await propose(first, 5);
     const second = await start(1);
     const { configurationIndex } = first.node.status().memberBook;
@@ -122,11 +128,11 @@ describe("members in a program's own process", () => {
   });
 
   it("get different ids if they join together, and become voters in any order", async () => {
-    const first = await start(0, { peers: [] });
+    const first = await startFirst();
     await propose(first, 5);
     const peers = addresses.slice(0, 1);
     const joiners = await Promise.all(
-      [1, 2].map((at) => start(at, { peers, nodeOptions: STEADY_NODE })),
+      [1, 2].map((at) => start(at, { peers, nodeOptions: STEADY_NODE, voter: false })),
     );
     const selves = joiners.map(({ self }) => self).toSorted((a, b) => b.nodeId - a.nodeId);
     expect(selves.map(({ nodeId }) => nodeId)).toEqual([3, 2]);
@@ -145,11 +151,13 @@ describe("members in a program's own process", () => {
   });
 
   it("do not add a member of another cluster", async () => {
-    const first = await start(0, { peers: [] });
-    const stranger = await start(1, { peers: [], clusterId: "other" });
+    const [first, stranger] = await Promise.all([
+      start(0, { peers: [] }),
+      start(1, { peers: [], clusterId: "other" }),
+    ]);
 
     await expect(first.node.addPeer(2, stranger.self.address)).rejects.toThrow(
-      "belongs to cluster other, not to raftcluster",
+      `belongs to cluster other, not to ${first.status().clusterId}`,
     );
     expect(first.node.status().memberBook.members).toHaveLength(1);
   });

@@ -52,7 +52,7 @@ async function prepare() {
     ports.push(port);
     await issue(at);
   }
-  const warn = vi.fn<(message: string) => void>();
+  const error = vi.fn<(message: string) => void>();
   const optionsOf = (at: number, peers: readonly number[], mode?: string) => ({
     folder: join(folder, `data-${at}`),
     address: addresses[at] ?? "",
@@ -68,10 +68,10 @@ async function prepare() {
   return {
     hosts,
     issue,
-    warn,
+    error,
     optionsOf,
     start: (...args: Parameters<typeof optionsOf>) =>
-      startWith({ ...optionsOf(...args), logger: { ...SILENT_LOGGER, warn } }),
+      startWith({ ...optionsOf(...args), logger: { ...SILENT_LOGGER, error } }),
     /** Returns the secrets that were readable since the last call. */
     takeReadable: (): readonly string[] => {
       const readable = [TOKEN, COMMAND].filter((secret) => traffic.includes(secret));
@@ -99,17 +99,17 @@ async function writeThrough(...members: readonly Member[]): Promise<void> {
 }
 
 it("encrypts a new cluster, a member that joins through a follower, and a restart", async () => {
-  const { start, takeReadable, warn } = await prepare();
+  const { start, takeReadable, error } = await prepare();
   const members = await Promise.all([0, 1, 2].map((at) => start(at, [0, 1, 2])));
   await writeThrough(...members);
   const follower = members.findIndex(({ node }) => node.status().role === "follower");
   const joiner = await start(3, [follower]);
   await writeThrough(joiner);
   await joiner.close();
-  await writeThrough(await start(3, []));
+  await writeThrough(await start(3, [follower]));
 
   expect(takeReadable()).toEqual([]);
-  expect(warn).not.toHaveBeenCalledWith(PLAINTEXT_WARNING);
+  expect(error).not.toHaveBeenCalledWith(PLAINTEXT_WARNING);
 });
 
 it("founds and joins a cluster that requires TLS", async () => {
@@ -122,36 +122,37 @@ it("founds and joins a cluster that requires TLS", async () => {
 });
 
 it("waits for a wrong certificate to be corrected, instead of using plaintext", async () => {
-  const { start, takeReadable, issue, warn } = await prepare();
+  const { start, takeReadable, issue, error } = await prepare();
   await issue(1, ["127.0.0.9"]);
   const starting = Promise.all([0, 1].map((at) => start(at, [0, 1])));
   await eventually(() =>
-    expect(warn).toHaveBeenCalledWith(expect.stringMatching(/by TLS yet.*127\.0\.0\.9/)),
+    expect(error).toHaveBeenCalledWith(expect.stringMatching(/by TLS yet.*127\.0\.0\.9/)),
   );
   await issue(1);
   await writeThrough(...(await starting));
 
   expect(takeReadable()).toEqual([]);
-  expect(warn).not.toHaveBeenCalledWith(PLAINTEXT_WARNING);
+  expect(error).not.toHaveBeenCalledWith(PLAINTEXT_WARNING);
 });
 
 it("joins a plaintext cluster whatever its certificates are, warns, and can switch", async () => {
-  const { start, takeReadable, issue, warn } = await prepare();
+  const { start, takeReadable, issue, error } = await prepare();
   await issue(0, ["127.0.0.9"]);
-  const members = [await start(0, [], "Off")];
-  expect(warn).not.toHaveBeenCalledWith(PLAINTEXT_WARNING);
+  await (await start(0, [], "Off")).close();
+  const members = [await start(0, [1], "Off")];
+  expect(error).not.toHaveBeenCalledWith(PLAINTEXT_WARNING);
   // The last member can reach its one peer by TLS, but not the leader.
   for (const at of [1, 2]) {
     members.push(await start(at, [at - 1]));
     await writeThrough(...members);
   }
   expect(takeReadable()).toEqual([TOKEN, COMMAND]);
-  expect(warn).toHaveBeenCalledWith(PLAINTEXT_WARNING);
+  expect(error).toHaveBeenCalledWith(PLAINTEXT_WARNING);
 
   await issue(0);
   for (const [at, member] of members.entries()) {
     await member.close();
-    members[at] = await start(at, [], "Prefer");
+    members[at] = await start(at, [0, 1], "Prefer");
   }
   takeReadable();
   await writeThrough(...members);
@@ -183,7 +184,7 @@ fullOnly?.it.skipIf(!(await hasReleasedHistory()))(
   "founds and joins beside the supported release (needs the repository's history)",
   async () => {
     const library = join(await releasedBuild(SUPPORTED_RELEASE, note), "dist/index.js");
-    const { start, optionsOf, warn } = await prepare();
+    const { start, optionsOf, error } = await prepare();
     const options = JSON.stringify(optionsOf(0, [0, 1]));
     const args = ["--eval", `(async () => {${RELEASED_PROGRAM}})()`, library, options];
     const released = spawn(process.execPath, args, { stdio: "inherit" });
@@ -196,17 +197,17 @@ fullOnly?.it.skipIf(!(await hasReleasedHistory()))(
     await writeThrough(await start(1, [0, 1]));
     await writeThrough(await start(2, [0]));
 
-    expect(warn).not.toHaveBeenCalledWith(PLAINTEXT_WARNING);
+    expect(error).not.toHaveBeenCalledWith(PLAINTEXT_WARNING);
   },
 );
 
 it("warns if a member of an encrypted cluster restarts without its tls-dir", async () => {
-  const { start, optionsOf, warn } = await prepare();
+  const { start, optionsOf, error } = await prepare();
   await (await start(0, [0])).close();
   const options = optionsOf(0, [0]);
   const { "tls-dir": _removed, ...nodeOptions } = options.nodeOptions;
 
-  await startWith({ ...options, nodeOptions, logger: { ...SILENT_LOGGER, warn } });
+  await startWith({ ...options, nodeOptions, logger: { ...SILENT_LOGGER, error } });
 
-  expect(warn).toHaveBeenCalledWith(expect.stringMatching(/cannot reach its peers.*peer-tls=Off/));
+  expect(error).toHaveBeenCalledWith(expect.stringMatching(/cannot reach its peers.*peer-tls=Off/));
 });
