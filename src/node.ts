@@ -54,11 +54,12 @@ export class RaftNode {
 
   /**
    * @throws RangeError if an option is invalid; RaftError STORAGE if the volume belongs to another
-   * node or cluster.
+   * node or cluster; TypeError for a state machine that keeps rows, which needs `startMember`.
    */
   constructor(options: RaftNodeOptions, dependencies: RaftNodeDependencies) {
     checkNodeOptions(options);
     checkIdentity(options, dependencies.storage);
+    checkStateMachine(dependencies);
     this.#options = options;
     this.#dependencies = dependencies;
     this.#parts = createNodeParts(options, dependencies);
@@ -93,12 +94,25 @@ export class RaftNode {
    * default for 10 seconds.
    *
    * @throws RaftError PROPOSAL_DROPPED | NOT_LEADER | STATE_MACHINE (the command is empty or fails
-   * the state machine's check) | STOPPED if the command certainly did not take effect,
-   * OUTCOME_UNKNOWN if it may.
+   * the state machine's check or its trial run) | STOPPED if the command certainly did not take
+   * effect, OUTCOME_UNKNOWN if it may.
    */
   async propose(data: Uint8Array, call: CallOptions = {}): Promise<ProposalResult> {
     this.#checkServing();
-    this.#checkProposal(data);
+    this.#checkSize(data);
+    const { prepareProposal, stateMachine } = this.#dependencies;
+    if (prepareProposal !== undefined && call.isPrepared !== true) {
+      const timed = this.#withDeadline(call);
+      const prepared = await prepareProposal(data, timed);
+      if ("code" in prepared) {
+        throw refused(prepared);
+      }
+      return await this.propose(prepared, { ...timed, isPrepared: true });
+    }
+    const refusal = stateMachine.checkProposal?.(data) ?? null;
+    if (refusal !== null) {
+      throw refused(refusal);
+    }
     const options = this.#withDeadline(call);
     this.#checkProposalNotRefused(options);
     if (!this.#parts.spaceGate.isOpen(data)) {
@@ -108,7 +122,7 @@ export class RaftNode {
       };
       await this.#parts.spaceGate.pass(data, { ...options, checkRunning });
     }
-    const formatVersion = this.#dependencies.stateMachine.formatVersionOf?.(data) ?? 1;
+    const formatVersion = stateMachine.formatVersionOf?.(data) ?? 1;
     if (formatVersion > this.#parts.formats.used) {
       await this.useFormat(formatVersion, options);
     }
@@ -699,7 +713,7 @@ export class RaftNode {
     }
   }
 
-  #checkProposal(data: Uint8Array): void {
+  #checkSize(data: Uint8Array): void {
     const { proposalBytesMax } = this.#options.limits;
     if (data.length > proposalBytesMax) {
       throw new RaftError(
@@ -715,11 +729,27 @@ export class RaftNode {
         rejection: "INVALID_ARGUMENT",
       });
     }
-    const refusal = this.#dependencies.stateMachine.checkProposal?.(data) ?? null;
-    if (refusal !== null) {
-      throw new RaftError(refusal.message, { code: "STATE_MACHINE", rejection: refusal.code });
-    }
   }
+}
+
+/** Without the time in each entry, `Date` and `Math.random` would differ between the members. */
+function checkStateMachine({ stateMachine, prepareProposal }: RaftNodeDependencies): void {
+  const keepsRows = stateMachine.rowInspection !== undefined || "needsStamps" in stateMachine;
+  if (keepsRows && prepareProposal === undefined) {
+    throw new TypeError(
+      "a plain RaftNode cannot run a state machine that keeps rows, because it gives commands neither the time nor a trial run: pass the state machine to startMember",
+    );
+  }
+}
+
+function refused({
+  code,
+  message,
+}: {
+  readonly code: string;
+  readonly message: string;
+}): RaftError {
+  return new RaftError(message, { code: "STATE_MACHINE", rejection: code });
 }
 
 function isOtherChangePending(error: unknown): boolean {

@@ -40,7 +40,6 @@ const consumerTimeout = defineTimer("consumer", remove);
 
 // oxlint-disable-next-line import/no-default-export -- raft-node runs the default export
 export default defineStateMachine({
-  trialRuns: true,
   version: 1,
   tables: [partitions, consumers],
   timers: [brokerTimeout, consumerTimeout],

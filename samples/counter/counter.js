@@ -1,8 +1,5 @@
 /** @import { ReadableRows, Rows } from "raftcluster" */
 
-/** A command that never ends then fails its call, instead of stopping every member. */
-export const trialRuns = true;
-
 /**
  * Adds to a counter and returns its new value.
  *

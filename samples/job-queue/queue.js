@@ -14,7 +14,6 @@ const jobs = table.indexed({ open: { on: ["dueAt", "id"] } });
 
 // oxlint-disable-next-line import/no-default-export -- raft-node runs the default export
 export default defineStateMachine({
-  trialRuns: true,
   tables: [jobs],
   commands: {
     add(/** @type {unknown} */ job, { rows, index: id, now }) {

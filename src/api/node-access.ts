@@ -31,17 +31,15 @@ export interface HoldsPort {
   exchange(): Promise<void>;
 }
 
-/** Tries the commands of a state machine with the option `trialRuns`. */
-export interface TrialPort {
-  /**
-   * Returns the reason if the command in a proposal has run out of time, stack or memory.
-   *
-   * @throws RaftError if this member could not try it. It must not be proposed then either.
-   */
-  whyNotPropose(
-    proposal: Uint8Array,
-    call: { readonly deadlineMs: number; readonly party: Party; readonly signal?: AbortSignal },
-  ): Promise<ProposalRefusal | null>;
+/** The call of a client or a program that proposes to a custom state machine. */
+export interface ApplicationCall {
+  readonly deadlineMs: number;
+  readonly caller: string | null;
+  /** If true, the call does not wait while this member refuses clients. */
+  readonly failsFast?: boolean | undefined;
+  /** Trial runs are served round-robin among parties. The default is the cluster itself. */
+  readonly party?: Party;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** What the services need of a custom state machine, besides the methods of `StateMachine`. */
@@ -49,22 +47,14 @@ export interface ApplicationPort {
   /** This is null unless the machine keeps its state in rows of JSON. */
   readonly rows: RowInspection | null;
   /**
-   * Returns the bytes to propose: `proposal` with the time and the caller, if the cluster uses
-   * stamps. It returns a promise only while the cluster is not ready for its first stamp.
+   * Every command passes through this function on its way into the log. It returns `proposal` with
+   * the time and the caller, if the cluster uses stamps, or the refusal of its trial run.
    *
-   * @throws RaftError; the command has not been proposed then.
+   * @throws RaftError; the command must not be proposed then.
    */
-  stamp(
-    proposal: Uint8Array,
-    call: {
-      readonly deadlineMs: number;
-      readonly caller: string | null;
-      /** If true, the call does not wait while this member refuses clients. */
-      readonly failsFast?: boolean;
-    },
-  ): Uint8Array | Promise<Uint8Array>;
+  prepare(proposal: Uint8Array, call: ApplicationCall): Promise<Uint8Array | ProposalRefusal>;
   /** Returns the bytes that open a session, which from format version 18 on is the caller's. */
-  openSession(call: Parameters<ApplicationPort["stamp"]>[1]): Promise<Uint8Array>;
+  openSession(call: ApplicationCall): Promise<Uint8Array>;
   readonly queryLimits: Omit<QueryLimits, "roundMs" | "clock">;
 }
 
@@ -85,8 +75,6 @@ export interface RunningNode {
   readonly backups?: BackupSource | undefined;
   /** This is null if the node runs the key-value state machine. */
   readonly application: ApplicationPort | null;
-  /** This is absent unless the state machine has the option `trialRuns`. */
-  readonly trials?: TrialPort | undefined;
 }
 
 /**

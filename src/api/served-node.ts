@@ -31,11 +31,20 @@ export type ServedNode = Pick<
  * Returns the node as the services see it. Their proposals and reads fail at once while the member
  * cannot serve, because a client can turn to another member. A program that embeds the node, and
  * the member's own chores, have nowhere else to go, so their requests keep waiting.
+ * A service prepares its own commands, because only it knows their callers.
  */
 export function servedNodeOf(node: RaftNode): ServedNode {
   return {
     propose: (data, { deadlineMs, signal, client, failsFast = true, onLateResult, premise }) =>
-      node.propose(data, { deadlineMs, signal, client, failsFast, onLateResult, premise }),
+      node.propose(data, {
+        deadlineMs,
+        signal,
+        client,
+        failsFast,
+        onLateResult,
+        premise,
+        isPrepared: true,
+      }),
     read: ({ deadlineMs, signal, failsFast = true }) =>
       node.read({ deadlineMs, signal, failsFast }),
     query: (request, options) => node.query(request, options),

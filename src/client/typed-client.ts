@@ -1,5 +1,6 @@
 import type { StateMachineDefinition } from "../state-machine/definition/types.ts";
 import { decodeError, encodeCall, RESERVED_NAMES } from "../state-machine/definition/wire.ts";
+import { whyNotIdempotencyKey } from "../utils/idempotency-key.ts";
 import { RaftClientError } from "./client-error.ts";
 import type { RequestLimits } from "./types.ts";
 
@@ -97,6 +98,10 @@ export function typedClient<Definition extends StateMachineDefinition>(
     (command) =>
       async (input: unknown, options: CommandOptions = {}) => {
         const { idempotencyKey } = options;
+        const problem = whyNotIdempotencyKey(idempotencyKey);
+        if (problem !== null) {
+          throw new TypeError(problem);
+        }
         return await resultOf(
           calls.propose(encodeCall({ command, input, idempotencyKey }), options),
         );

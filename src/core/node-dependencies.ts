@@ -1,4 +1,4 @@
-import type { StateMachine } from "../state-machine/types.ts";
+import type { ProposalRefusal, StateMachine } from "../state-machine/types.ts";
 import type { Storage } from "../storage/types.ts";
 import type { Transport } from "../transport/types.ts";
 import type { Clock } from "../utils/clock.ts";
@@ -7,6 +7,7 @@ import type { Logger } from "../utils/logger.ts";
 import type { ApplyWatch } from "./apply-watch.ts";
 import type { NodeMetrics } from "./node-metrics.ts";
 import type { NodeCrashPoint } from "./crash-points.ts";
+import type { RequestOptions } from "./requests/node-requests.ts";
 
 export interface RaftNodeDependencies {
   readonly storage: Storage;
@@ -32,4 +33,12 @@ export interface RaftNodeDependencies {
    */
   readonly whyUntrusted?: () => Error | null;
   readonly applyWatch?: ApplyWatch | undefined;
+  /**
+   * @internal Returns the entry for a command that is passed to `propose`, or why it must not enter
+   * the log. A member gives commands their time and their trial run here.
+   */
+  readonly prepareProposal?: (
+    data: Uint8Array,
+    call: RequestOptions,
+  ) => Promise<Uint8Array | ProposalRefusal>;
 }

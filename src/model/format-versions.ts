@@ -23,6 +23,7 @@
  * | 17 | custom state machines: stamps with the time and the caller, timers, idempotency keys |
  * | 18 | custom state machines: checks of values and sizes, sessions that have an owner |
  * | 19 | custom state machines: a command reads a changed index as it is stored |
+ * | 20 | custom state machines: guards of Node.js's clocks and crypto, late timers, cut messages |
  */
 export const FORMAT_VERSION_FIRST = 1;
 export const FORMAT_VERSION_COMPACTION = 2;
@@ -40,12 +41,21 @@ export const FORMAT_VERSION_CHECKPOINTS = 16;
 export const FORMAT_VERSION_STAMPS = 17;
 export const FORMAT_VERSION_CHECKS = 18;
 export const FORMAT_VERSION_STORED_INDEXES = 19;
+export const FORMAT_VERSION_GUARDS = 20;
 
 /**
  * Every member must support this format version, which is the newest one of release 0.7.0. The
  * versions up to it are therefore always usable. Stored data can still have any lower version.
  */
 export const PEER_FORMAT_MIN = 19;
+
+/**
+ * Returns the highest format that the owner's limit allows, where 0 means none. A limit below that
+ * of the peers could only serve a downgrade to a release that is not accepted as a peer.
+ */
+export function formatAllowedBy(limit: number): number {
+  return Math.max(PEER_FORMAT_MIN, limit || Infinity);
+}
 
 /** Returns true if only a cluster with the key-value store can use this format version. */
 export function isKvFormat(used: number): boolean {
@@ -55,5 +65,5 @@ export function isKvFormat(used: number): boolean {
 /** The format versions that this program supports, and reports in its status. */
 export const FORMAT_VERSIONS: { readonly min: number; readonly max: number } = {
   min: FORMAT_VERSION_FIRST,
-  max: FORMAT_VERSION_STORED_INDEXES,
+  max: FORMAT_VERSION_GUARDS,
 };

@@ -363,7 +363,7 @@ export class NodeProcess implements ProcessControl {
   }
 
   async bootstrap(request: FoundingRequest): Promise<void> {
-    const initial = newClusterState(request, this.#dependencies.kind.baseFormatVersion);
+    const initial = newClusterState(request, this.#dependencies.kind, this.#settings);
     await this.#assign(request, {
       name: "bootstrap",
       initial,

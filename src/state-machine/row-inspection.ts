@@ -52,6 +52,11 @@ export interface QueryLimits {
   /** Measures the round, so that a simulated member does not depend on the real time. */
   readonly clock: Pick<Clock, "now">;
   readonly watch?: QueryWatch | undefined;
+  /**
+   * @internal If true, a late trial run gets twice the real time in each attempt, until one has had
+   * the processor for its limit. A test has no heartbeats to send, and may run on a busy machine.
+   */
+  readonly isPatient?: boolean;
 }
 
 /** A query that knows when its result may have changed. */
@@ -64,7 +69,7 @@ export interface LiveQuery extends Disposable {
   run(): QueryAnswer;
 }
 
-/** A client's command that has not been proposed yet. */
+/** A command, or the entry that runs a timer, which has not been proposed yet. */
 export interface TrialCommand {
   readonly data: Uint8Array;
   readonly stamp: Stamp | undefined;
@@ -81,6 +86,7 @@ export type TrialVerdict =
   | {
       readonly kind: "refused";
       readonly resource: "time" | "stack" | "memory";
+      readonly call: "command" | "timer";
       /** This is one of the definition's names, or empty. */
       readonly name: string;
       readonly message: string;
@@ -88,7 +94,7 @@ export type TrialVerdict =
 
 /** Runs commands on the present rows and throws the results away, to see whether they end. */
 export interface TrialRuns {
-  /** The time limit that the module has chosen, or null for the member's default. */
+  /** The present time limit, or null for the one that follows from the election timeout. */
   readonly timeoutMs: number | null;
   /** Returns the verdicts on as many of the first commands as fit into a round, perhaps none. */
   runSome(commands: readonly TrialCommand[], limits: QueryLimits): readonly TrialVerdict[];
@@ -117,7 +123,7 @@ export interface FailedTimer {
   readonly json: Uint8Array;
 }
 
-/** The caller in the stamp of an entry that retries or discards a failed timer. */
+/** The caller in the stamp of an entry that fails, retries or discards a timer. */
 export const ADMINISTRATOR = "root";
 
 export type CallKind = "command" | "query" | "timer";
@@ -195,6 +201,6 @@ export interface RowInspection {
   ): readonly (() => QueryAnswer)[];
   /** This is missing in older copies too. */
   readonly administration?: RowAdministration;
-  /** This is missing unless the module has the option `trialRuns`. */
+  /** This is missing if the module has `trialRuns: false`. */
   readonly trials?: TrialRuns | undefined;
 }

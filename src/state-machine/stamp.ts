@@ -11,4 +11,9 @@ export interface Stamp {
    * force, even if this member's module has already changed them for its next version.
    */
   readonly readsStoredIndexes?: boolean;
+  /**
+   * True from format version 20 on. The message of a refusal is then cut, and a cluster or a
+   * version that begins with this entry guards the clocks and random sources of Node.js.
+   */
+  readonly hasGuards?: boolean;
 }

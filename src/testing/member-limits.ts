@@ -51,7 +51,7 @@ export class MemberLimits {
 
   ofTrials({ timeoutMs }: TrialRuns): QueryLimits {
     const limitMs = timeoutMs ?? trialTimeoutMs(ELECTION_TIMEOUT_MS_DEFAULT);
-    return { ...this.ofQueries, timeoutMs: mayBeDebugged() ? 0 : limitMs };
+    return { ...this.ofQueries, timeoutMs: mayBeDebugged() ? 0 : limitMs, isPatient: true };
   }
 
   /** @throws RaftClientError if the request is too large. */

@@ -4,7 +4,13 @@ import type { RequestLimits } from "../client/types.ts";
 import { FORMAT_VERSIONS } from "../model/format-versions.ts";
 import type { StateMachineDefinition } from "../state-machine/definition/types.ts";
 import { StateMachineError } from "../state-machine/errors.ts";
-import type { PendingQuery, QueryAnswer, TrialCommand } from "../state-machine/row-inspection.ts";
+import {
+  ADMINISTRATOR,
+  type DueTimer,
+  type PendingQuery,
+  type QueryAnswer,
+  type TrialCommand,
+} from "../state-machine/row-inspection.ts";
 import { COMMAND_BYTES_DEFAULT } from "../state-machine/rows/checks.ts";
 import {
   describeIndex,
@@ -15,7 +21,7 @@ import {
 } from "../state-machine/rows/index-spec.ts";
 import { loadAfresh } from "../state-machine/rows/fresh-module.ts";
 import { checkReleases, neededRelease } from "../state-machine/rows/releases.ts";
-import { decodeRowEntry, encodeSwitch } from "../state-machine/rows/row-entry.ts";
+import { decodeRowEntry, encodeFailure, encodeSwitch } from "../state-machine/rows/row-entry.ts";
 import { UNLISTED_INDEX } from "../state-machine/rows/row-state-machine.ts";
 import type { StampedRowRules } from "../state-machine/rows/types.ts";
 import { stampOf } from "../state-machine/sessions/session-envelope.ts";
@@ -159,7 +165,7 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
           throw new Error(`over ${TIMERS_AT_ONCE_MAX} timers have run at the time ${this.#now}`);
         }
         this.#now = Math.max(this.#now, timer.atMs);
-        await this.#fire(timer.firing);
+        await this.#fire(timer);
       }
       this.#now = endMs;
     });
@@ -192,8 +198,11 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
     }
   }
 
-  async #fire(firing: Uint8Array): Promise<void> {
-    const result = await this.#apply(firing, null);
+  async #fire(timer: DueTimer): Promise<void> {
+    const { firing } = timer;
+    const message = this.#whyNotRun({ data: firing, stamp: this.#stampOf(null) });
+    const result =
+      message === null ? await this.#apply(firing, null) : await this.#fail(timer, message);
     const entry = decodeRowEntry(firing);
     if (result.kind === "rejected" && entry.kind === "timer") {
       throw new Error(`the timer ${entry.name} has failed: ${this.#explain(result.message)}`, {
@@ -202,24 +211,24 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
     }
   }
 
+  async #fail(timer: DueTimer, message: string): Promise<CommandResult> {
+    await this.#apply(encodeFailure(timer, message), ADMINISTRATOR);
+    return { kind: "rejected", code: "RESOURCE_EXHAUSTED", message };
+  }
+
   #stampOf(caller: string | null): Stamp {
     return stampOf(FORMAT_VERSIONS.max, this.#now, caller);
   }
 
-  /** @throws RaftClientError if the definition has trial runs, and the command fails its own. */
-  #try(command: TrialCommand): void {
+  /** Returns the reason if a command or a timer fails its trial run. */
+  #whyNotRun(command: TrialCommand): string | null {
     const { trials } = this.#twins.rows;
     const [verdict] = trials?.runSome([command], this.#limits.ofTrials(trials)) ?? [];
-    if (verdict?.kind === "refused") {
-      throw new RaftClientError(verdict.message, {
-        code: "RESOURCE_EXHAUSTED",
-        outcome: "notDone",
-      });
+    if (trials === undefined || verdict?.kind === "passed") {
+      return null;
     }
     // A real client would turn to another member if the process hardly ran.
-    if (trials !== undefined && verdict?.kind !== "passed") {
-      this.#try(command);
-    }
+    return verdict?.kind === "refused" ? verdict.message : this.#whyNotRun(command);
   }
 
   /** Applies an entry, and then all steps of the builds that it has begun. */
@@ -260,7 +269,10 @@ class MemoryCluster<Definition extends StateMachineDefinition> implements TestCl
         this.#serially(async () => {
           checkOpen();
           this.#limits.check(data, "call");
-          this.#try({ data, stamp: this.#stampOf(caller) });
+          const message = this.#whyNotRun({ data, stamp: this.#stampOf(caller) });
+          if (message !== null) {
+            throw new RaftClientError(message, { code: "RESOURCE_EXHAUSTED", outcome: "notDone" });
+          }
           const result = await this.#apply(data, caller);
           if (result.kind === "rejected") {
             throw this.#refusal(result);

@@ -2,7 +2,7 @@
  * Serves the commands and queries of a definition over HTTP. Each request becomes a call of
  * `raft.v1.Client` within the process, so it passes the same pipeline as one over gRPC.
  */
-import { Buffer } from "node:buffer";
+import { Buffer, isUtf8 } from "node:buffer";
 import { StringDecoder } from "node:string_decoder";
 import { CLIENT } from "../../gen/methods.ts";
 import { parseTimeout } from "../../grpc/grpc-wire.ts";
@@ -12,6 +12,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { objectionToSize } from "../../state-machine/rows/json-scan.ts";
 import { callWithJson } from "../../utils/call-json.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { keyInHeader } from "../../utils/idempotency-key.ts";
 import { withoutByteOrderMark } from "../../utils/json-text.ts";
 import { consume } from "../../utils/relay.ts";
 import { errorText } from "../../utils/thrown.ts";
@@ -117,11 +118,13 @@ function idempotencyKeyOf(exchange: HttpExchange): string | undefined {
   if (value === null) {
     return undefined;
   }
-  // Proxies and `fetch` join the values of a repeated header with commas.
-  const [first = "", ...others] = value.split(", ");
-  const key = first !== "" && others.every((other) => other === first) ? first : value;
-  // The header's specification puts the key in quotes, but most clients leave them out.
-  return key.replace(/^"(.*)"$/, "$1");
+  // Both HTTP servers give one character for each byte.
+  const bytes = Buffer.from(value, "latin1");
+  if (!isUtf8(bytes)) {
+    const sentence = `the header Idempotency-Key must be UTF-8, found the Latin-1 text ${JSON.stringify(value)}: encode it as UTF-8, or use only ASCII`;
+    throw new RpcError(RPC_CODE.INVALID_ARGUMENT, sentence);
+  }
+  return keyInHeader(bytes.toString());
 }
 
 /** @throws RpcError INVALID_ARGUMENT or RESOURCE_EXHAUSTED. */
@@ -137,8 +140,10 @@ function encodeCall({ exchange, route, name }: DefinitionRequest, body: Uint8Arr
   const input = withoutByteOrderMark(body);
   const text = Buffer.from(input.buffer, input.byteOffset, input.length).toString();
   const hasInput = /\S/.test(text);
-  const idempotencyKey = idempotencyKeyOf(exchange);
-  const fields = route === "commands" ? { command: decoded, idempotencyKey } : { query: decoded };
+  const fields =
+    route === "commands"
+      ? { command: decoded, idempotencyKey: idempotencyKeyOf(exchange) }
+      : { query: decoded };
   const call = callWithJson(fields, hasInput ? input : null);
   const tooLarge = objectionToSize(call);
   if (tooLarge !== null) {

@@ -145,7 +145,7 @@ async function propose(
   { access }: ClientServiceDependencies,
 ): Promise<raft.v1.ProposeResponse.$Shape> {
   const sequence = checkInteger(request.sequence, "sequence");
-  const { node, stateMachine, kv, leases, application, trials } = access.running();
+  const { node, stateMachine, kv, leases, application } = access.running();
   let decoded: KvCommand | null = null;
   if (kv !== null && leases !== null) {
     decoded = checkRawCommand(request.data, { machine: kv, leases });
@@ -157,13 +157,10 @@ async function propose(
   if (request.requireLeader) {
     checkLeader(node);
   }
-  const stamped =
-    application?.stamp(proposal, { deadlineMs, caller: nameOfCaller(caller), failsFast: true }) ??
-    proposal;
-  const data = stamped instanceof Promise ? await stamped : stamped;
-  const refusal = trials && (await trials.whyNotPropose(data, { deadlineMs, party, signal }));
-  if (refusal) {
-    throw trialError(refusal);
+  const call = { deadlineMs, caller: nameOfCaller(caller), failsFast: true, party, signal };
+  const data = application === null ? proposal : await application.prepare(proposal, call);
+  if ("code" in data) {
+    throw trialError(data);
   }
   const audited = decoded && trace?.proposing(command);
   if (decoded?.type === "compact") {

@@ -89,7 +89,10 @@ async function resolveTimer(
     throw missing;
   }
   const entry = encodeResolution(discard ? "discard" : "retry", name);
-  const data = await application.stamp(entry, { deadlineMs, caller: ADMINISTRATOR });
+  const data = await application.prepare(entry, { deadlineMs, caller: ADMINISTRATOR });
+  if ("code" in data) {
+    return { failure: data.message };
+  }
   const { result } = await node.propose(data, { deadlineMs, client: peer });
   if (result.kind === "rejected") {
     return { failure: result.message || result.code };

@@ -12,6 +12,7 @@ import type { Transport } from "../../transport/types.ts";
 import {
   FORMAT_VERSION_FIRST,
   FORMAT_VERSIONS,
+  formatAllowedBy,
   PEER_FORMAT_MIN,
 } from "../../model/format-versions.ts";
 import { RaftError } from "../errors.ts";
@@ -71,8 +72,7 @@ export class FormatAgreement {
     dependencies: FormatAgreementDependencies,
   ) {
     this.#nodeId = options.nodeId;
-    // A lower limit could only serve a downgrade to a release that is not accepted as a peer.
-    this.#limit = () => Math.max(PEER_FORMAT_MIN, options.formatLimit?.() || Infinity);
+    this.#limit = () => formatAllowedBy(options.formatLimit?.() ?? 0);
     this.#dependencies = dependencies;
   }
 

@@ -34,6 +34,8 @@ export interface RequestOptions {
   readonly onApplied?: ((ticks: number) => void) | undefined;
   /** The proposal fails with NOT_LEADER or PROPOSAL_DROPPED unless this is known to hold. */
   readonly premise?: Premise | undefined;
+  /** @internal True if the member has built the entry itself, so it skips `prepareProposal`. */
+  readonly isPrepared?: boolean | undefined;
 }
 
 /** The options of a request that has a default timeout. */

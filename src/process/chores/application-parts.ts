@@ -1,4 +1,4 @@
-import { FORMAT_VERSION_STORED_INDEXES } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_GUARDS } from "../../model/format-versions.ts";
 import type { RaftNode } from "../../node.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
@@ -55,9 +55,7 @@ export function createApplicationParts(
   // The formats of custom state machines concern stamps and sessions, which an own store lacks.
   if (!options.keepsOwnStore) {
     const delayMs = options.newFormatsAfterMs;
-    chores.push(
-      new FormatSwitch({ version: FORMAT_VERSION_STORED_INDEXES, delayMs }, dependencies),
-    );
+    chores.push(new FormatSwitch({ version: FORMAT_VERSION_GUARDS, delayMs }, dependencies));
   }
   return { application, chores };
 }

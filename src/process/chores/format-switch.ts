@@ -61,7 +61,7 @@ export class FormatSwitch implements Disposable {
 
   #poll(atMs: number): ChoreProposal | null {
     const { version, delayMs } = this.#options;
-    const { used, known } = this.#dependencies.node.status().formats;
+    const { used, known, usable } = this.#dependencies.node.status().formats;
     if (used >= version) {
       // A cluster never returns to an older format.
       this.#chore[Symbol.dispose]();
@@ -74,12 +74,13 @@ export class FormatSwitch implements Disposable {
       this.#seenOlderAtMs = atMs;
     }
     const isDue = atMs - this.#seenOlderAtMs >= delayMs;
-    return isDue ? (call) => this.#switch(call) : null;
+    // While the owner's limit or an absent member rules the version out, a lower one may be usable.
+    const next = usable > used ? Math.min(usable, version) : version;
+    return isDue ? (call) => this.#switch(next, call) : null;
   }
 
-  async #switch(call: { readonly deadlineMs: number }): Promise<void> {
+  async #switch(version: number, call: { readonly deadlineMs: number }): Promise<void> {
     const { node, logger } = this.#dependencies;
-    const { version } = this.#options;
     await node.useFormat(version, call);
     logger.info("all members store data in a new format from now on", { version });
   }

@@ -24,7 +24,8 @@ export function buildIndexes(dependencies: IndexBuildingDependencies): Disposabl
   const { node, administration, clock, logger } = dependencies;
   const proposeAll = async (): Promise<void> => {
     for (let step = administration.indexStep(); step !== null && node.isLeader();) {
-      await node.propose(step, { deadlineMs: clock.now() + STEP_TIMEOUT_MS, client: "indexes" });
+      const deadlineMs = clock.now() + STEP_TIMEOUT_MS;
+      await node.propose(step, { deadlineMs, client: "indexes", isPrepared: true });
       step = administration.indexStep();
     }
   };

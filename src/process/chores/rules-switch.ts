@@ -64,7 +64,7 @@ export class RulesSwitch implements Disposable {
     const version = this.#agreedVersion();
     const proposal = version > rules.used() ? encode(version) : null;
     if (proposal !== null) {
-      await node.propose(proposal, call);
+      await node.propose(proposal, { ...call, isPrepared: true });
       logger.info("all members use a new version of the state machine's rules", { version });
     }
   }

@@ -1,7 +1,12 @@
-import type { ApplicationPort } from "../../api/node-access.ts";
+import type { ApplicationCall, ApplicationPort } from "../../api/node-access.ts";
 import { RaftError } from "../../core/errors.ts";
 import { INITIAL_SNAPSHOT_INDEX } from "../../core/members/initial-cluster-state.ts";
-import { FORMAT_VERSION_CHECKS, FORMAT_VERSION_STAMPS } from "../../model/format-versions.ts";
+import { CLUSTER_PARTY } from "../../fairness/party.ts";
+import {
+  FORMAT_VERSION_CHECKS,
+  FORMAT_VERSION_GUARDS,
+  FORMAT_VERSION_STAMPS,
+} from "../../model/format-versions.ts";
 import type { RaftNode, RequestOptions } from "../../node.ts";
 import type { NodeId } from "../../raft/index.ts";
 import type { QueryWatch, RowInspection } from "../../state-machine/row-inspection.ts";
@@ -10,13 +15,17 @@ import {
   encodeStamped,
   stampOf,
 } from "../../state-machine/sessions/session-envelope.ts";
-import type { RulesVersions, Stamp } from "../../state-machine/types.ts";
+import type { ProposalRefusal, RulesVersions } from "../../state-machine/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { mayBeDebugged } from "../../utils/debugging.ts";
+import { pause } from "../../utils/pause.ts";
 import { firstVersion, NO_RULES_LIMIT, type RulesLimit } from "./rules-choice.ts";
+import type { TrialQueue } from "./trial-queue.ts";
 
 /** How long one attempt to prepare the cluster for stamps may take. */
 const PREPARE_MS_MAX = 10_000;
+/** How long a new cluster waits for a founder that is not connected, to learn its formats. */
+const FOUNDERS_WAIT = { stepMs: 20, stepsMax: 150 };
 /**
  * The speed of the cluster's time while it is ahead of the wall clock, as after that clock was set
  * back. Standing still would stop all timers, and at full speed it would stay ahead for ever.
@@ -40,6 +49,7 @@ export interface ApplicationDependencies {
   readonly clock: Pick<Clock, "now" | "after">;
   /** Returns a number in [0, 1) for the id of a session. */
   readonly random?: () => number;
+  readonly trials?: Pick<TrialQueue, "whyNotPropose"> | undefined;
   readonly queryWatch?: QueryWatch | undefined;
 }
 
@@ -49,9 +59,7 @@ export interface ApplicationOptions {
   readonly queryTimeoutSeconds?: number;
 }
 
-type StampedCall = Parameters<ApplicationPort["stamp"]>[1];
-
-/** Stamps the commands of a custom state machine with the time and the caller. */
+/** Stamps the commands of a custom state machine with the time and the caller, and tries them. */
 export class Application implements ApplicationPort {
   readonly rows: RowInspection | null;
   readonly queryLimits: ApplicationPort["queryLimits"];
@@ -81,25 +89,36 @@ export class Application implements ApplicationPort {
     this.queryLimits = { timeoutMs, watch: dependencies.queryWatch };
   }
 
-  stamp(proposal: Uint8Array, call: StampedCall): Uint8Array | Promise<Uint8Array> {
+  async prepare(
+    proposal: Uint8Array,
+    call: ApplicationCall,
+  ): Promise<Uint8Array | ProposalRefusal> {
+    const { deadlineMs, party = CLUSTER_PARTY, signal } = call;
+    const stamped = this.#stamp(proposal, call);
+    const data = stamped instanceof Promise ? await stamped : stamped;
+    const { trials } = this.#dependencies;
+    return (await trials?.whyNotPropose(data, { deadlineMs, party, signal })) ?? data;
+  }
+
+  #stamp(proposal: Uint8Array, call: ApplicationCall): Uint8Array | Promise<Uint8Array> {
     if (!this.#usesStamps(call.caller)) {
       return proposal;
     }
     // While any command waits, later ones wait too, so that they keep their order.
     const timeMs = this.#preparing === null && this.#hasBegun() ? this.nowMs() : null;
     return timeMs === null
-      ? this.#whenPrepared(call).then(() => this.stamp(proposal, call))
-      : encodeStamped(this.stampAt(timeMs, call.caller), proposal);
+      ? this.#whenPrepared(call).then(() => this.#stamp(proposal, call))
+      : encodeStamped(stampOf(this.#dependencies.formatUsed(), timeMs, call.caller), proposal);
   }
 
-  async openSession(call: StampedCall): Promise<Uint8Array> {
+  async openSession(call: ApplicationCall): Promise<Uint8Array> {
     // A new cluster chooses its format with its first entry, and a session must not come before it.
     while (this.#isFounder && !this.#hasBegun() && this.#usesStamps(call.caller)) {
       await this.#whenPrepared(call);
     }
     const { random = Math.random, formatUsed } = this.#dependencies;
     return this.#canBeStamped && formatUsed() >= FORMAT_VERSION_CHECKS
-      ? await this.stamp(encodeOpenSession(Math.floor(random() * 2 ** 52)), call)
+      ? await this.#stamp(encodeOpenSession(Math.floor(random() * 2 ** 52)), call)
       : encodeOpenSession();
   }
 
@@ -112,13 +131,9 @@ export class Application implements ApplicationPort {
     if (this.rows === null) {
       return rules.switchTo(version);
     }
-    const formatMin = this.#mayHaveIndexes(version) ? FORMAT_VERSION_CHECKS : 0;
+    // A new version gets the rules of the newest format, without waiting for the downgrade window.
+    const formatMin = this.#dependencies.node.status().formats.usable;
     return this.#stampSwitch(rules, { version, formatMin });
-  }
-
-  /** Returns a stamp of the format version that the cluster uses. */
-  stampAt(timeMs: number, caller: string | null): Stamp {
-    return stampOf(this.#dependencies.formatUsed(), timeMs, caller);
   }
 
   /** Returns the cluster's time, or null while this member does not know it yet. */
@@ -154,15 +169,30 @@ export class Application implements ApplicationPort {
       return;
     }
     await node.read(call);
+    await this.#untilFoundersAreKnown();
     if (this.#hasBegun() || !this.#usesStamps(call.caller ?? null)) {
       return;
     }
     const version = this.#firstVersion(rules);
     const needed = this.#mayHaveIndexes(version) ? FORMAT_VERSION_CHECKS : 0;
-    const formatMin = this.#isFounder ? node.status().formats.usable : needed;
+    const isNew = this.#isFounder || version > rules.used();
+    const formatMin = isNew ? node.status().formats.usable : needed;
     const stamped = this.#stampSwitch(rules, { version, formatMin });
     if (stamped !== null) {
-      await node.propose(stamped, call);
+      await node.propose(stamped, { ...call, isPrepared: true });
+    }
+  }
+
+  /** A majority can elect a leader before the last founder has said which formats it supports. */
+  async #untilFoundersAreKnown(): Promise<void> {
+    const { node, clock, formatUsed } = this.#dependencies;
+    const isWaiting = (): boolean =>
+      this.#isFounder &&
+      !this.#hasBegun() &&
+      formatUsed() < FORMAT_VERSION_GUARDS &&
+      [...node.status().formats.known.values()].includes(null);
+    for (let step = 0; step < FOUNDERS_WAIT.stepsMax && isWaiting(); step += 1) {
+      await pause(FOUNDERS_WAIT.stepMs, null, clock);
     }
   }
 
@@ -218,7 +248,7 @@ export class Application implements ApplicationPort {
   }
 
   /** All waiting commands share one attempt, but each keeps its own deadline. */
-  #whenPrepared({ deadlineMs, caller, failsFast }: StampedCall): Promise<unknown> {
+  #whenPrepared({ deadlineMs, caller, failsFast }: ApplicationCall): Promise<unknown> {
     const { clock, node } = this.#dependencies;
     if (failsFast === true && node.status().serving.kind === "refusing") {
       // The read fails at once with the reason, so that the client turns to another member.

@@ -2,7 +2,12 @@ import type { Registry } from "prom-client";
 import type { CallTotals } from "../../api/integrity/machine-port.ts";
 import type { RaftNode } from "../../node.ts";
 import type { Term } from "../../raft/types.ts";
-import type { CallKind, EndedCall, RowAdministration } from "../../state-machine/row-inspection.ts";
+import type {
+  CallKind,
+  EndedCall,
+  RowAdministration,
+  TrialVerdict,
+} from "../../state-machine/row-inspection.ts";
 import { MetricSet } from "../../utils/metric-set.ts";
 
 const KINDS: readonly CallKind[] = ["command", "query", "timer"];
@@ -32,7 +37,7 @@ export class MachineCallMetrics {
   );
   readonly #refusals = this.#set.counter(
     "raft_machine_trials_refused_total",
-    "Commands that this member has not proposed, because their trial run ran out of a resource: time, stack or memory",
+    "Commands and timers that this member has not proposed, because their trial run ran out of a resource: time, stack or memory",
     ["name", "resource"],
   );
 
@@ -79,9 +84,9 @@ export class MachineCallMetrics {
   }
 
   /** Counts a command that has failed its trial run, which the dashboard shows among its errors. */
-  countRefusal({ name, resource }: { readonly name: string; readonly resource: string }): void {
+  countRefusal({ call, name, resource }: Extract<TrialVerdict, { kind: "refused" }>): void {
     this.#refusals.inc({ name, resource });
-    const outcomes = this.#tallies.command.get(name)?.outcomes;
+    const outcomes = this.#tallies[call].get(name)?.outcomes;
     outcomes?.set("limit", (outcomes.get("limit") ?? 0) + 1);
   }
 

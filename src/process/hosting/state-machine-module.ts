@@ -1,5 +1,4 @@
 import { pathToFileURL } from "node:url";
-import { loadAfresh } from "../../state-machine/rows/fresh-module.ts";
 import { describeUnlisted, unlistedIndexesOf } from "../../state-machine/rows/index-spec.ts";
 import { installLastingGlobals } from "../../state-machine/rows/lasting-globals.ts";
 import { rowMachineWith } from "../../state-machine/rows/row-state-machine.ts";
@@ -14,6 +13,7 @@ import type { Logger } from "../../utils/logger.ts";
 import { valueAt } from "../../utils/json.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { ConfigurationError } from "../process-outcome.ts";
+import { copyForTrials } from "./trial-copy.ts";
 
 const METHODS: readonly (keyof StateMachine)[] = [
   "apply",
@@ -39,9 +39,6 @@ const TYPESCRIPT_CODES: Readonly<Record<string, string>> = {
   ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX:
     "Node.js only removes types: replace enums, namespaces and parameter properties, or compile the module with tsc",
 };
-
-/** A member imports its module several times while it starts. */
-const trialCopies = new Map<string, StampedRowRules>();
 
 export interface StateMachineDependencies {
   readonly store: StateStore;
@@ -108,10 +105,15 @@ export async function importStateMachine({
       `the state machine ${path} is invalid: ${describeUnlisted(unlisted)}`,
     );
   }
-  const forTrials = rules.trialRuns ? await copyForTrials(path) : rules;
+  const copy = rules.trialRuns === false ? null : await copyForTrials(path);
   try {
-    const createRows = rowMachineWith(rules, { forTrials });
-    return (dependencies) => createRows(options, dependencies);
+    const createRows = rowMachineWith(rules, { forTrials: copy?.rules ?? rules });
+    return (dependencies) => {
+      if (copy?.warning !== undefined) {
+        dependencies.logger?.warn(copy.warning);
+      }
+      return createRows(options, dependencies);
+    };
   } catch (error) {
     throw error instanceof RangeError
       ? new ConfigurationError(`the state machine ${path} is invalid: ${error.message}`)
@@ -144,23 +146,6 @@ export async function createStateMachine(
     );
   }
   return complete(machine, given.store);
-}
-
-/**
- * A trial run can be cut off anywhere, for example while a regular expression has a `lastIndex`. It
- * gets the module's variables to itself, so that real commands find them as on every other member.
- */
-async function copyForTrials(path: string): Promise<StampedRowRules> {
-  try {
-    const copy = trialCopies.get(path) ?? (await loadAfresh(pathToFileURL(path)));
-    trialCopies.set(path, copy);
-    return copy;
-  } catch (error) {
-    throw new ConfigurationError(
-      `trialRuns needs a second copy of the state machine ${path}, which cannot be loaded: ${errorText(error)}`,
-      { cause: error },
-    );
-  }
 }
 
 async function importModule(path: string): Promise<object> {

@@ -1,6 +1,6 @@
-import type { TrialPort } from "../../api/node-access.ts";
 import { RaftError } from "../../core/errors.ts";
 import { FairQueue } from "../../fairness/fair-queue.ts";
+import type { Party } from "../../fairness/party.ts";
 import type {
   QueryWatch,
   TrialCommand,
@@ -11,14 +11,16 @@ import { trialTimeoutMs } from "../../state-machine/rows/checks.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
 import { type Clock, yieldToIo } from "../../utils/clock.ts";
 import { mayBeDebugged } from "../../utils/debugging.ts";
+import { createDeferred, type Deferred } from "../../utils/deferred.ts";
 import type { Logger } from "../../utils/logger.ts";
+import { pause, waitAtMost } from "../../utils/pause.ts";
 
 /** How long trial runs may go on before the member attends to its sockets and its log again. */
 const ROUND_MS = 10;
 const ROUND_COMMANDS = 64;
 /**
- * A round costs as much as several trial runs. While commands overlap, each round first waits this
- * long for more of them. After a round with one command, the next does not wait.
+ * A round costs as much as several trial runs. So it waits until it has as many commands as the
+ * last one, whose clients are likely to send their next, but no longer than this.
  */
 const GATHER_MS = 5;
 /**
@@ -26,6 +28,8 @@ const GATHER_MS = 5;
  * take several iterations of the event loop, which must not all wait for another endless command.
  */
 const REST = { share: 0.125, afterMs: 50 };
+/** A trial run must be interrupted before `--command-timeout-seconds` ends the process. */
+const WATCHDOG_SHARE = 0.8;
 /** A recursion is refused within a millisecond, so a client that repeats it could flood the log. */
 const WARN_EVERY_MS = 1000;
 
@@ -45,14 +49,16 @@ interface Waiting {
   readonly command: TrialCommand;
   readonly deadlineMs: number;
   /** No trial run stalls the member for a client that has gone. */
-  readonly signal: AbortSignal | undefined;
+  readonly signal?: AbortSignal | undefined;
   readonly resolve: (refusal: ProposalRefusal | null) => void;
   readonly reject: (error: unknown) => void;
 }
 
 /** Runs trials in short rounds. Parties are served round-robin, and each keeps its order. */
-export class TrialQueue implements TrialPort {
-  readonly #timeoutMs: number;
+export class TrialQueue implements Disposable {
+  readonly #defaultMs: number;
+  /** This is 0 while a debugger may stop a command, which must then have no time limit. */
+  readonly #longestMs: number;
   readonly #dependencies: TrialQueueDependencies;
   readonly #waiting = new FairQueue<Waiting>();
   /** These have had their turn, but did not fit into the last round. */
@@ -60,23 +66,34 @@ export class TrialQueue implements TrialPort {
   /** Slow commands are taken from the queue a few at a time, so that they do not delay others. */
   #width = 1;
   #isRunning = false;
-  #isBusy = false;
+  #expected = 1;
+  #gathered: Deferred<void> | null = null;
+  #isClosed = false;
   #warnedAtMs = -Infinity;
 
   constructor(
-    { electionTimeoutMs }: { readonly electionTimeoutMs: number },
+    options: { readonly electionTimeoutMs: number; readonly commandTimeoutSeconds?: number },
     dependencies: TrialQueueDependencies,
   ) {
-    const { timeoutMs } = dependencies.trials;
-    this.#timeoutMs = mayBeDebugged() ? 0 : (timeoutMs ?? trialTimeoutMs(electionTimeoutMs));
+    const watchdogMs = 1000 * (options.commandTimeoutSeconds || Infinity);
+    this.#defaultMs = trialTimeoutMs(options.electionTimeoutMs);
+    this.#longestMs = mayBeDebugged() ? 0 : WATCHDOG_SHARE * watchdogMs;
     this.#dependencies = dependencies;
   }
 
+  /**
+   * Returns the reason if the command in a proposal has run out of time, stack or memory.
+   *
+   * @throws RaftError if this member could not try it. It must not be proposed then either.
+   */
   whyNotPropose(
     proposal: Uint8Array,
-    { deadlineMs, party, signal }: Parameters<TrialPort["whyNotPropose"]>[1],
+    { deadlineMs, party, signal }: Pick<Waiting, "deadlineMs" | "signal"> & { party: Party },
   ): Promise<ProposalRefusal | null> {
     return new Promise((resolve, reject) => {
+      if (this.#isClosed) {
+        throw stopped();
+      }
       const command = this.#dependencies.newCommandIn(proposal);
       if (command === null) {
         resolve(null);
@@ -85,30 +102,48 @@ export class TrialQueue implements TrialPort {
       this.#waiting.push(party, { command, deadlineMs, signal, resolve, reject });
       if (!this.#isRunning) {
         void this.#runRounds();
+      } else if (this.#isGathered) {
+        this.#gathered?.resolve();
       }
     });
+  }
+
+  [Symbol.dispose](): void {
+    this.#isClosed = true;
+    for (const { reject } of [...this.#next, ...this.#waiting.shiftUpTo(this.#waiting.size)]) {
+      reject(stopped());
+    }
+    this.#next = [];
+  }
+
+  get #timeoutMs(): number {
+    return Math.min(this.#longestMs, this.#dependencies.trials.timeoutMs ?? this.#defaultMs);
+  }
+
+  get #isGathered(): boolean {
+    return this.#next.length > 0 || this.#waiting.size >= Math.min(this.#expected, this.#width);
   }
 
   async #runRounds(): Promise<void> {
     const { clock } = this.#dependencies;
     this.#isRunning = true;
     while (this.#waiting.size + this.#next.length > 0) {
-      await (this.#isBusy && this.#next.length === 0 ? this.#sleep(GATHER_MS) : yieldToIo());
-      this.#isBusy = this.#waiting.size + this.#next.length > 1;
+      if (!this.#isGathered) {
+        this.#gathered = createDeferred();
+        await waitAtMost(GATHER_MS, this.#gathered.promise, clock);
+      }
+      await yieldToIo();
+      this.#expected = this.#waiting.size + this.#next.length;
       const startMs = clock.now();
       this.#runRound(startMs);
       const tookMs = clock.now() - startMs;
       if (tookMs > REST.afterMs) {
         // A pause of the process must not be followed by a long rest.
         const restMs = REST.share * Math.min(tookMs, this.#timeoutMs);
-        await this.#sleep(restMs);
+        await pause(restMs, null, clock);
       }
     }
     this.#isRunning = false;
-  }
-
-  #sleep(delayMs: number): Promise<void> {
-    return new Promise((resolve) => void this.#dependencies.clock.after(delayMs, resolve));
   }
 
   #runRound(nowMs: number): void {
@@ -163,9 +198,15 @@ export class TrialQueue implements TrialPort {
     refused(verdict);
     if (clock.now() - this.#warnedAtMs >= WARN_EVERY_MS) {
       this.#warnedAtMs = clock.now();
-      logger.warn("a command was refused after its trial run", { reason: verdict.message });
+      logger.warn(`a ${verdict.call} was refused after its trial run`, { reason: verdict.message });
     }
   }
+}
+
+function stopped(): RaftError {
+  return new RaftError("the command was not proposed, because the node has stopped", {
+    code: "STOPPED",
+  });
 }
 
 /** Clients retry after this error, at another member. */

@@ -1,4 +1,4 @@
-import { FORMAT_VERSIONS, PEER_FORMAT_MIN } from "../../model/format-versions.ts";
+import { FORMAT_VERSIONS, formatAllowedBy } from "../../model/format-versions.ts";
 import { MemoryStateBatch } from "../../state-machine/memory-state-store.ts";
 import { stampOf } from "../../state-machine/sessions/session-envelope.ts";
 import type { StateMachine } from "../../state-machine/types.ts";
@@ -32,8 +32,7 @@ export async function switchRestored(
   if (version === rules.used()) {
     return undefined;
   }
-  const allowed = Math.max(PEER_FORMAT_MIN, formatLimit.version || Infinity);
-  const formatVersion = Math.min(FORMAT_VERSIONS.max, allowed);
+  const formatVersion = Math.min(FORMAT_VERSIONS.max, formatAllowedBy(formatLimit.version));
   const stamp = stampOf(formatVersion, rows.timeMs() ?? Date.now(), null);
   const batch = new MemoryStateBatch();
   const entry = { index, term: 0, data: rules.switchTo(version, stamp), stamp };

@@ -1,11 +1,16 @@
+import { Buffer } from "node:buffer";
 import { MemberAuth } from "../../api/auth/member-auth.ts";
 import { snapshotFile } from "../../api/maintenance/snapshot-file.ts";
+import type { ApplicationPort } from "../../api/node-access.ts";
 import { PASSIVE_APPLY_WATCH } from "../../core/apply-watch.ts";
+import type { RaftNodeDependencies } from "../../core/node-dependencies.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { FORMAT_VERSION_STORED_INDEXES } from "../../model/format-versions.ts";
+import { FORMAT_VERSION_GUARDS } from "../../model/format-versions.ts";
 import type { RowInspection } from "../../state-machine/row-inspection.ts";
+import { encodeOpenSession } from "../../state-machine/sessions/session-envelope.ts";
 import { SessionStateMachine } from "../../state-machine/sessions/session-state-machine.ts";
 import type { RulesVersions, StateMachine, StateStore } from "../../state-machine/types.ts";
+import { assert } from "../../utils/assert.ts";
 import { toError } from "../../utils/thrown.ts";
 import { createApplicationParts } from "../chores/application-parts.ts";
 import { codeHashOf } from "../hosting/code-hash.ts";
@@ -35,12 +40,14 @@ import {
   type MachineKind,
 } from "./machine-kind.ts";
 
+const OPEN_SESSION: Uint8Array = encodeOpenSession();
+
 /** A state machine from a user's module, or from the program that embeds the member. */
 export function customKind(choice: CustomChoice): MachineKind {
   return {
     hasKeys: false,
     hasValueFiles: false,
-    baseFormatVersion: FORMAT_VERSION_STORED_INDEXES,
+    baseFormatVersion: FORMAT_VERSION_GUARDS,
     raised: "index",
     carriesAccess: false,
     async load() {
@@ -126,7 +133,25 @@ async function create(
   await installOwnStore(dataDir, { machine: stateMachine, storage });
   await raiseIndex(dataDir, { ...guards, machine: stateMachine, storage, logger });
   const parts = { ...dependencies, store, stateMachine, rulesVersions, rows };
-  return { stateMachine, rulesVersions, guards, start: (hosts) => start(options, parts, hosts) };
+  // The application needs the node, which is created with this function.
+  let application: ApplicationPort | null = null;
+  const prepareProposal: RaftNodeDependencies["prepareProposal"] = (data, call) => {
+    assert(application !== null, "nothing is proposed before the machine has started");
+    const anonymous = { ...call, caller: null };
+    return hasSessions && Buffer.compare(data, OPEN_SESSION) === 0
+      ? application.openSession(anonymous)
+      : application.prepare(data, anonymous);
+  };
+  return {
+    stateMachine,
+    rulesVersions,
+    guards: { ...guards, prepareProposal },
+    async start(hosts) {
+      const hosted = await start(options, parts, hosts);
+      ({ application } = hosted.served);
+      return hosted;
+    },
+  };
 }
 
 async function start(
@@ -140,6 +165,23 @@ async function start(
     ...parts,
     addressOf: (nodeId) => transport.reachedAddressOf(nodeId),
   });
+  const trials =
+    rows?.trials && stateMachine instanceof SessionStateMachine
+      ? new TrialQueue(
+          {
+            electionTimeoutMs: options.electionTicks * options.tickMs,
+            commandTimeoutSeconds: options.commandTimeoutSeconds,
+          },
+          {
+            trials: rows.trials,
+            newCommandIn: (proposal) => stateMachine.newCommandIn(proposal),
+            refused: (verdict) => parts.callMetrics.countRefusal(verdict),
+            watch: parts.applyWatch?.queries,
+            clock,
+            logger,
+          },
+        )
+      : undefined;
   const { application, chores } = createApplicationParts(
     { ...options, keepsOwnStore },
     {
@@ -151,30 +193,17 @@ async function start(
       knownBy: (nodeId) => transport.rulesVersionOf(nodeId),
       rulesLimit: parts.rulesLimit,
       wallMs: () => observer.exchange.wallMs(),
+      trials,
       queryWatch: parts.applyWatch?.queries,
       clock,
       logger,
     },
   );
   const counting = rows?.administration && parts.callMetrics.observe(rows.administration, node);
-  const trials =
-    rows?.trials && stateMachine instanceof SessionStateMachine
-      ? new TrialQueue(
-          { electionTimeoutMs: options.electionTicks * options.tickMs },
-          {
-            trials: rows.trials,
-            newCommandIn: (proposal) => stateMachine.newCommandIn(proposal),
-            refused: (verdict) => parts.callMetrics.countRefusal(verdict),
-            watch: parts.applyWatch?.queries,
-            clock,
-            logger,
-          },
-        )
-      : undefined;
   const machine = { keepsOwnStore, rulesVersions, rowInspection: rows };
   const backups = createBackupSource(options.choice, { node, store, machine });
   return {
-    served: { stateMachine, kv: null, leases: null, application, backups, trials },
+    served: { stateMachine, kv: null, leases: null, application, backups },
     shown: { observer },
     isHashExact: false,
     readCopies: () => {
@@ -183,6 +212,7 @@ async function start(
     whileRunning: () => observer.exchange.start(),
     [Symbol.dispose]() {
       counting?.[Symbol.dispose]();
+      trials?.[Symbol.dispose]();
       for (const chore of chores) {
         chore[Symbol.dispose]();
       }

@@ -3,6 +3,7 @@ import type { MemberAuth } from "../../api/auth/member-auth.ts";
 import type { snapshotFile } from "../../api/maintenance/snapshot-file.ts";
 import type { RunningNode } from "../../api/node-access.ts";
 import type { ApplyWatch } from "../../core/apply-watch.ts";
+import type { RaftNodeDependencies } from "../../core/node-dependencies.ts";
 import { FORMAT_VERSION_FIRST } from "../../model/format-versions.ts";
 import type { HoldPolicy } from "../../model/history-holds.ts";
 import type { RaftNode } from "../../node.ts";
@@ -37,8 +38,8 @@ export interface MachineKind extends RestoreCheck {
   readonly hasKeys: boolean;
   readonly hasValueFiles: boolean;
   /**
-   * The newest format that this kind uses and that every peer supports. A new or restored cluster
-   * begins with it, and one with an older format switches to it after the downgrade window.
+   * The newest format that this kind uses. Unless its owner has set a lower limit, a new or
+   * restored cluster begins with it, and an older one switches to it after the downgrade window.
    */
   readonly baseFormatVersion: number;
   readonly raised: RaisedNumber;
@@ -107,10 +108,7 @@ export interface CreatedMachine {
   readonly stateMachine: StateMachine;
   /** The versions of the user's code, or null if that code is not versioned. */
   readonly rulesVersions: RulesVersions | null;
-  readonly guards: {
-    readonly applyWatch?: ApplyWatch;
-    readonly whyUntrusted?: () => Error | null;
-  };
+  readonly guards: Pick<RaftNodeDependencies, "applyWatch" | "whyUntrusted" | "prepareProposal">;
   /** Begins the periodic work that the machine needs beside its node. */
   start(parts: {
     readonly node: RaftNode;

@@ -1,7 +1,6 @@
 import type { StateMachineClient } from "../../client/typed-client.ts";
 import { RaftError } from "../../core/errors.ts";
 import { withDeadline } from "../../core/requests/call-options.ts";
-import { CLUSTER_PARTY } from "../../fairness/party.ts";
 import type { Leadership, RaftNode } from "../../node.ts";
 import type { StateMachineDefinition } from "../../state-machine/definition/types.ts";
 import { decodeJson, encodeJson } from "../../state-machine/rows/json.ts";
@@ -101,15 +100,13 @@ export class Member {
     this.#checkNotRetired();
     const deadlineMs = performance.now() + timeoutMs;
     const { node, served } = this.#process.running();
-    const { application, trials } = served;
     const proposal = encodeJson(command);
-    const stamped = application?.stamp(proposal, { deadlineMs, caller: null }) ?? proposal;
-    const data = stamped instanceof Promise ? await stamped : stamped;
-    const refusal =
-      trials && (await trials.whyNotPropose(data, { deadlineMs, party: CLUSTER_PARTY }));
-    const { result } = refusal
-      ? { result: { kind: "rejected", ...refusal } as const }
-      : await node.propose(data, { deadlineMs });
+    const call = { deadlineMs, caller: null, isPrepared: true };
+    const data = (await served.application?.prepare(proposal, call)) ?? proposal;
+    const { result } =
+      "code" in data
+        ? { result: { kind: "rejected", ...data } as const }
+        : await node.propose(data, call);
     if (result.kind === "rejected") {
       throw Object.assign(new Error(result.message), { code: result.code });
     }

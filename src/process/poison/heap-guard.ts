@@ -2,6 +2,7 @@ import { getHeapStatistics } from "node:v8";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { QueryWatch } from "../../state-machine/row-inspection.ts";
 import { waitForInterruption } from "../../state-machine/rows/interruptible.ts";
+import { outsideCommand } from "../../state-machine/rows/lasting-globals.ts";
 import { MIB } from "../../utils/byte-units.ts";
 import { type HeapPlan, planHeap } from "../../utils/heap-plan.ts";
 import type { Logger } from "../../utils/logger.ts";
@@ -124,6 +125,10 @@ export class HeapGuard implements QueryWatch {
   }
 
   check(): void {
+    outsideCommand(() => this.#check());
+  }
+
+  #check(): void {
     const leftMs = this.#memory.runningQuery()?.interruptedInMs ?? Infinity;
     // Nothing would end the wait of a check that comes between two queries, or after the limit.
     if (leftMs < LEFT_MS_MIN || leftMs === Infinity) {

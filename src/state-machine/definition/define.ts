@@ -1,11 +1,17 @@
 import { types } from "node:util";
 import { withLazyVersion } from "../rows/lazy-version.ts";
 import { encodeError, looksCoded } from "../rows/application-error.ts";
-import { checksOf } from "../rows/checks.ts";
+import { type CallChecks, checksOf } from "../rows/checks.ts";
 import { INDEXES, RESOLVES_INDEXES, UNLISTED } from "../rows/index-spec.ts";
 import { encodeJson } from "../rows/json.ts";
 import { findLostValue } from "../rows/lost-values.ts";
-import { builtInTypeOf, messageOf, ruleError, withoutHugeMessage } from "../rows/row-refusal.ts";
+import {
+  builtInTypeOf,
+  CUT_CHARACTERS_MAX,
+  messageOf,
+  ruleError,
+  withoutHugeMessage,
+} from "../rows/row-refusal.ts";
 import type { ReadableRows, StampedRowRules, TrialOption } from "../rows/types.ts";
 import { checkReturned } from "../rows/value-encoder.ts";
 import { declaredIndexes, type ListedTable, unlistedIndexes } from "./table.ts";
@@ -66,7 +72,7 @@ export function defineStateMachine<
   readonly oldestVersion?: number | undefined;
   /** What one command may write: 4 MiB by default, up to 64 MiB. A change needs a new version. */
   readonly commandBytesMax?: number;
-  /** Tries each command before it enters the log, so that an endless one fails only its call. */
+  /** Sets the time limit of trial runs, which keep endless commands out of the log, or opts out. */
   readonly trialRuns?: TrialOption;
   /** The commands and timers that mainly delete rows. A nearly full volume prefers these. */
   readonly freeingSpace?: readonly (NoInfer<keyof C & string> | Timer<never>)[];
@@ -242,7 +248,7 @@ function run(
           "UNIMPLEMENTED",
           `version ${context.version} of the state machine has no ${kind} ${JSON.stringify(name.slice(0, NAME_CHARACTERS_SHOWN))}`,
         )
-      : encodeError((checks?.mode ?? "off") === "off" ? error : withoutFalseCode(error));
+      : encodeError(withoutFalseCode(error, checks));
   }
   checkReturned(result, `the ${kind} ${name}`);
   const lost = checks?.coversResult ? null : findLostValue({ result }, encodeJson(result));
@@ -253,9 +259,13 @@ function run(
 }
 
 /** A message may begin with a client's text, which must not pass for the code of an error. */
-function withoutFalseCode(error: unknown): unknown {
+function withoutFalseCode(error: unknown, checks: CallChecks | undefined): unknown {
+  if (checks === undefined || checks.mode === "off") {
+    return error;
+  }
   const message = messageOf(error);
-  return builtInTypeOf(error) === undefined && looksCoded(error, message)
+  const isReplaced = checks.cutsMessages === true && message.length > CUT_CHARACTERS_MAX;
+  return !isReplaced && builtInTypeOf(error) === undefined && looksCoded(error, message)
     ? Object.assign(new Error(`Error: ${message}`), {
         code: error instanceof Error ? fieldOf(error, "code") : undefined,
       })

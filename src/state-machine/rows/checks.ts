@@ -71,6 +71,8 @@ export interface CallChecks {
   readonly mode: CheckMode;
   /** True if the member checks the call's result, so that the definition need not. */
   readonly coversResult: boolean;
+  /** True if the member replaces a huge message, whose text the definition must then not read. */
+  readonly cutsMessages?: boolean;
   /** @throws An error that refuses the call if the mode is `refuse`. */
   raise(objection: Objection): void;
   /** The reader needs these checks itself, so it is added afterwards. */

@@ -18,14 +18,13 @@ import {
   threadCpuMs,
   waitForInterruption,
 } from "./interruptible.ts";
-import { withLastingGlobals } from "./lasting-globals.ts";
+import { outsideCommand, withLastingGlobals } from "./lasting-globals.ts";
 import type { Ledger } from "./ledger.ts";
 import { NO_LOG } from "./no-log.ts";
 import { RowBatch, type RowBatchDependencies } from "./row-batch.ts";
 import { decodeRowEntry } from "./row-entry.ts";
 import { readVersion } from "./row-layout.ts";
 import { withoutStrayPromises } from "./stray-promises.ts";
-import type { StampedRowRules } from "./types.ts";
 import { ValueEncoder } from "./value-encoder.ts";
 
 /** The member's watchdog ends a process whose main thread is busy for 45 s. */
@@ -49,6 +48,8 @@ type Resource = Extract<TrialVerdict, { readonly kind: "refused" }>["resource"];
 
 interface TrialDependencies extends Pick<RowBatchDependencies, "rules" | "known"> {
   readonly names: CallNames | null;
+  /** Returns true if the cluster or its version of the rules has begun with format version 20. */
+  readonly isGuarded: () => boolean;
   /** Returns the applied state, whose view the caller closes. */
   readonly state: () => {
     readonly view: KeyValueView & { readonly appliedIndex: number };
@@ -75,7 +76,6 @@ export function checkTrialOption(option: unknown): void {
  * a command replaces or opens is put back outside the interrupted code.
  */
 export class CommandTrials implements TrialRuns {
-  readonly timeoutMs: number | null;
   readonly #dependencies: TrialDependencies;
   /** What the real run of a command would log or count goes nowhere. */
   readonly #silent: RowBatchDependencies;
@@ -90,7 +90,6 @@ export class CommandTrials implements TrialRuns {
   constructor(dependencies: TrialDependencies) {
     const { rules, known, names } = dependencies;
     const logger = NO_LOG;
-    this.timeoutMs = timeoutOf(rules);
     this.#dependencies = dependencies;
     this.#silent = {
       rules,
@@ -102,6 +101,15 @@ export class CommandTrials implements TrialRuns {
       reading: () => this.#checkTime(),
       logger,
     };
+  }
+
+  /** An application from before trial runs were the default may rely on slow commands. */
+  get timeoutMs(): number | null {
+    const { rules, isGuarded } = this.#dependencies;
+    if (rules.trialRuns === undefined) {
+      return isGuarded() ? null : TIMEOUT_MS.max;
+    }
+    return typeof rules.trialRuns === "object" ? rules.trialRuns.timeoutMs : null;
   }
 
   runSome(commands: readonly TrialCommand[], limits: QueryLimits): readonly TrialVerdict[] {
@@ -120,7 +128,9 @@ export class CommandTrials implements TrialRuns {
       limits,
     }: { readonly state: ReturnType<TrialDependencies["state"]>; readonly limits: QueryLimits },
   ): readonly TrialVerdict[] {
-    const { timeoutMs, roundMs, clock, watch } = limits;
+    const { timeoutMs, roundMs, clock, watch, isPatient = false } = limits;
+    const repeats = (isPatient && commands[0] && this.#attempts.get(commands[0])?.count) || 0;
+    const realMs = timeoutMs * 2 ** repeats;
     const { view } = state;
     const shared = { get: view.get.bind(view), scan: view.scan.bind(view), close: () => undefined };
     const index = view.appliedIndex + 1;
@@ -128,18 +138,16 @@ export class CommandTrials implements TrialRuns {
     const drafts: RowBatch[] = [];
     const outcomes: (Resource | null)[] = [];
     const [roundEndMs, startCpuMs] = [clock.now() + roundMs, threadCpuMs()];
-    const interruptMs = timeoutMs === 0 ? 0 : INTERRUPTED_AFTER * timeoutMs + roundMs;
+    const interruptMs = realMs === 0 ? 0 : INTERRUPTED_AFTER * realMs + roundMs;
     const interruptAtMs = performance.now() + (interruptMs || Infinity);
     const runAll = (): void => {
       for (const { data, stamp } of commands) {
         const draft = new RowBatch({ ...state, view: shared, version }, this.#silent);
         drafts.push(draft);
         watch?.next("the trial run of a command", interruptAtMs - performance.now());
-        // The other entries are the machine's own, and do not come with a client's input.
-        const lacked =
-          data[0] === 0
-            ? null
-            : this.#run(() => draft.apply({ index, term: 0, data, stamp }), timeoutMs);
+        const lacked = callsApplication(data)
+          ? this.#run(() => draft.apply({ index, term: 0, data, stamp }), realMs)
+          : null;
         watch?.settle?.();
         outcomes.push(lacked);
         if (lacked !== null || clock.now() >= roundEndMs) {
@@ -183,9 +191,15 @@ export class CommandTrials implements TrialRuns {
         return [{ kind: "starved", of: "memory" }];
       }
       const { count = 0, cpuMs: earlierMs = 0 } = this.#attempts.get(command) ?? {};
-      const cpuMs = earlierMs + threadCpuMs() - startCpuMs;
+      const cpuMs = (isPatient ? 0 : earlierMs) + threadCpuMs() - startCpuMs;
       if (lacked !== "time" || cpuMs >= CPU_SHARE * timeoutMs) {
-        return [this.#refusal(command, { resource: lacked, timeoutMs, isThrottled: count > 1 })];
+        return [
+          this.#refusal(command, {
+            resource: lacked,
+            timeoutMs,
+            isThrottled: count > 1 && !isPatient,
+          }),
+        ];
       }
       this.#attempts.set(command, { count: count + 1, cpuMs });
       return count + 1 < ATTEMPTS_MAX ? [] : [{ kind: "starved" }];
@@ -211,7 +225,7 @@ export class CommandTrials implements TrialRuns {
 
   /** Ending a command here is cleaner than interrupting it, which may happen inside the store. */
   #checkTime(): void {
-    if (performance.now() > this.#endMs) {
+    if (outsideCommand(() => performance.now()) > this.#endMs) {
       this.#isLate = true;
       throw new Error("the time for this trial run is over");
     }
@@ -225,10 +239,8 @@ export class CommandTrials implements TrialRuns {
       isThrottled,
     }: { readonly resource: Resource; readonly timeoutMs: number; readonly isThrottled: boolean },
   ): TrialVerdict {
-    const entry = decodeRowEntry(data, "refuse");
-    const command = entry.kind === "command" ? entry.command : null;
-    const given = valueAt(command, "command");
-    const isKnown = typeof given === "string" && this.#dependencies.names?.command.has(given);
+    const { call, given, subject } = describeCall(data);
+    const isKnown = typeof given === "string" && this.#dependencies.names?.[call].has(given);
     const [what, advice] = {
       time: [
         `took longer than ${timeoutMs} ms`,
@@ -244,13 +256,30 @@ export class CommandTrials implements TrialRuns {
       resource === "time" && isThrottled
         ? "; this member also got less than half of a processor in several attempts, so it may need more CPU"
         : "";
-    const message = `${callName("command", command)} ${what} in its trial run, and was not proposed: ${advice}${hint}`;
-    return { kind: "refused", resource, name: isKnown === true ? given : "", message };
+    const message = `${subject} ${what} in its trial run, and was not proposed: ${advice}${hint}`;
+    return { kind: "refused", resource, call, name: isKnown === true ? given : "", message };
   }
 }
 
-function timeoutOf({ trialRuns }: StampedRowRules): number | null {
-  return typeof trialRuns === "object" ? trialRuns.timeoutMs : null;
+/** The machine's other entries, such as the steps of an index, run only code that bounds itself. */
+function callsApplication(data: Uint8Array): boolean {
+  return data[0] !== 0 || ["timer", "retry"].includes(decodeRowEntry(data).kind);
+}
+
+function describeCall(data: Uint8Array): {
+  readonly call: "command" | "timer";
+  /** The name of the function, which a client may have made up. */
+  readonly given: unknown;
+  readonly subject: string;
+} {
+  const entry = decodeRowEntry(data, "refuse");
+  if (entry.kind === "timer" || entry.kind === "retry") {
+    // A definition names a timer by its function and its id.
+    return { call: "timer", given: entry.name.split("/")[0], subject: `the timer ${entry.name}` };
+  }
+  const command = entry.kind === "command" ? entry.command : null;
+  const given = valueAt(command, "command");
+  return { call: "command", given, subject: callName("command", command) };
 }
 
 /** Each wrapper of a command puts back what it has found, so an outer one undoes the inner ones. */

@@ -6,6 +6,7 @@ import { type CallChecks, checkKey } from "./checks.ts";
 import { EmptySpans } from "./empty-spans.ts";
 import { weightOf } from "./json-scan.ts";
 import { decodeStored } from "./json.ts";
+import { outsideCommand } from "./lasting-globals.ts";
 import { LateUseError } from "./late-use.ts";
 import { keyAfter, keyOfRow, rangeOf, type RawRange, rowKey } from "./row-layout.ts";
 import { ruleError } from "./row-refusal.ts";
@@ -292,7 +293,7 @@ export class DraftRows implements ReadableRows, RawRows {
   #read<T>(read: () => T): T {
     this.#checkOpen();
     try {
-      return read();
+      return outsideCommand(read);
     } catch (error) {
       this.#failure ??= { kind: "store", error };
       throw error;

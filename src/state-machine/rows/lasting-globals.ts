@@ -4,12 +4,20 @@
  * of format version 18 runs.
  */
 import type { EntryValues } from "./entry-globals.ts";
+import { guardNodeSources, type SourceGuard } from "./node-sources.ts";
 
 /** All copies of this package in a process share the stand-ins of the first. */
 const SHARED = Symbol.for("raftcluster.entryValues");
 
+interface LastingValues extends EntryValues {
+  /** This is missing unless the cluster guards the clocks and random sources of Node.js. */
+  readonly guard?: SourceGuard | undefined;
+}
+
 interface Shared {
-  current: EntryValues | null;
+  current: LastingValues | null;
+  /** This is missing if a copy of release 0.7.0 has installed the stand-ins. */
+  hasGuards?: true;
 }
 
 let shared: Shared | null = null;
@@ -17,13 +25,28 @@ let shared: Shared | null = null;
 /** Installs the stand-ins, unless that has been done. Call it before a module is imported. */
 export function installLastingGlobals(): Shared {
   shared ??= Reflect.get(globalThis, SHARED) ?? null;
-  shared ??= install();
-  return shared;
+  const state = (shared ??= install());
+  if (state.hasGuards !== true) {
+    state.hasGuards = true;
+    guardNodeSources(() => state.current?.guard);
+  }
+  return state;
 }
 
 /** Runs synchronous code while the stand-ins return these values. */
-export function withLastingGlobals<T>(values: EntryValues, call: () => T): T {
-  const state = installLastingGlobals();
+export function withLastingGlobals<T>(values: LastingValues, call: () => T): T {
+  return withCurrent(installLastingGlobals(), values, call);
+}
+
+/**
+ * Runs the member's own code, such as a read of the store, in the middle of a command. That code
+ * needs the real clocks, and the command must not notice how often it has read them.
+ */
+export function outsideCommand<T>(call: () => T): T {
+  return shared === null ? call() : withCurrent(shared, null, call);
+}
+
+function withCurrent<T>(state: Shared, values: LastingValues | null, call: () => T): T {
   const outer = state.current;
   state.current = values;
   try {

@@ -25,10 +25,22 @@ export interface Ledger {
   /** These are stored only from the first entry of format version 18 on. */
   checks: CheckMode;
   commandBytesMax: number;
+  /**
+   * True if the cluster, or the version of its rules, has begun with format version 20. Commands
+   * then cannot read the clocks and random sources of Node.js, and trial runs have a short limit.
+   */
+  isGuarded: boolean;
   /** The number and the size of the failed timers that are kept. */
   failedTimers: number;
   failedBytes: number;
 }
+
+/** The position in this list is the byte that is stored. */
+const STRICTNESS = [
+  { checks: "warn", isGuarded: false },
+  { checks: "refuse", isGuarded: false },
+  { checks: "refuse", isGuarded: true },
+] as const;
 
 export const LEDGER_KEY: Buffer = ownKey("ledger", null);
 
@@ -44,6 +56,7 @@ export function emptyLedger(index: number): Ledger {
     resultBytes: 0,
     checks: "off",
     commandBytesMax: COMMAND_BYTES_MAX,
+    isGuarded: false,
     failedTimers: 0,
     failedBytes: 0,
   };
@@ -60,7 +73,10 @@ export function encodeLedger(ledger: Ledger): Uint8Array {
     .varint(ledger.nextResult)
     .varint(ledger.resultBytes);
   if (ledger.checks !== "off") {
-    writer.byte(ledger.checks === "refuse" ? 1 : 0).varint(ledger.commandBytesMax);
+    const strictness = STRICTNESS.findIndex(
+      ({ checks, isGuarded }) => checks === ledger.checks && isGuarded === ledger.isGuarded,
+    );
+    writer.byte(strictness).varint(ledger.commandBytesMax);
   }
   if (ledger.failedTimers > 0) {
     writer.varint(ledger.failedTimers).varint(ledger.failedBytes);
@@ -89,14 +105,20 @@ export function readLedger(view: Pick<KeyValueView, "get">): Ledger | null {
     nextResult: reader.varint("the next idempotency key"),
     resultBytes: reader.varint("the size of the kept results"),
     ...(reader.left() === 0
-      ? { checks: "off", commandBytesMax: COMMAND_BYTES_MAX }
-      : {
-          checks: reader.boolean("the mode of the checks") ? "refuse" : "warn",
-          commandBytesMax: reader.varint("the limit of a command"),
-        }),
+      ? { checks: "off", commandBytesMax: COMMAND_BYTES_MAX, isGuarded: false }
+      : { ...readStrictness(reader), commandBytesMax: reader.varint("the limit of a command") }),
     failedTimers: reader.left() === 0 ? 0 : reader.varint("the number of failed timers"),
     failedBytes: reader.left() === 0 ? 0 : reader.varint("the size of the failed timers"),
   };
+}
+
+function readStrictness(reader: ByteReader): Pick<Ledger, "checks" | "isGuarded"> {
+  const byte = reader.byte("the mode of the checks");
+  const strictness = STRICTNESS[byte];
+  if (strictness === undefined) {
+    throw corruptOwnRow(`there is no mode of the checks with the number ${byte}`);
+  }
+  return strictness;
 }
 
 /** Reads one of the machine's own rows. If the row is invalid, the member must stop. */

@@ -29,13 +29,14 @@ import { indexesOf, type IndexSpec } from "./index-spec.ts";
 import { objectionToInput } from "./json-scan.ts";
 import { decodeStored, encodeJson } from "./json.ts";
 import { KeptResults, type KeyedCommand, keyedCommand } from "./kept-results.ts";
-import { withLastingGlobals } from "./lasting-globals.ts";
+import { outsideCommand, withLastingGlobals } from "./lasting-globals.ts";
 import { emptyLedger, encodeLedger, type Ledger, LEDGER_KEY } from "./ledger.ts";
+import { drawnError, SourceGuard } from "./node-sources.ts";
 import { waitsForIndex } from "./refusal-cause.ts";
 import { neededRelease, releaseAt, versionOf } from "./releases.ts";
 import { decodeRowEntry, type RowEntry } from "./row-entry.ts";
 import { encodeVersion, readVersion, VERSION_KEY } from "./row-layout.ts";
-import { isOutOfResources, refusalOf } from "./row-refusal.ts";
+import { isOutOfResources, refusalOf, withShortMessage } from "./row-refusal.ts";
 import { withoutStrayPromises } from "./stray-promises.ts";
 import { checkTimerName, DraftTimers, type Timer } from "./timer-rows.ts";
 import type { Log, StampedRowRules, Rows, RowTimers } from "./types.ts";
@@ -108,6 +109,9 @@ export class RowBatch implements Disposable {
   #books: Books | null;
   #version: number;
   #readsStoredIndexes = false;
+  #hasGuards = false;
+  /** The guard of the application's last run, if the cluster has guards. */
+  #guard: SourceGuard | undefined;
   #failedTimers = 0;
   #writes = 0;
   #resultBytes = 0;
@@ -132,7 +136,7 @@ export class RowBatch implements Disposable {
       raise: (objection) => objections.raise(objection, this.#mode),
       expectIndexes: (specs) => {
         if (this.#version === dependencies.known) {
-          dependencies.expectIndexes(specs);
+          outsideCommand(() => dependencies.expectIndexes(specs));
         }
       },
     });
@@ -183,6 +187,8 @@ export class RowBatch implements Disposable {
     this.#draft.beginCommand();
     this.#readBytes = 0;
     this.#readsStoredIndexes = stamp?.readsStoredIndexes === true;
+    this.#hasGuards = stamp?.hasGuards === true;
+    this.#checks.cutsMessages = this.#hasGuards;
     const isFirst = this.#books === null;
     if (stamp !== undefined) {
       this.#takeStamp(stamp, index);
@@ -198,6 +204,10 @@ export class RowBatch implements Disposable {
         return this.#switch(entry, { isFirst });
       case "timer":
         return books === null ? INVALID : this.#fire(entry.name, { index, term }, books);
+      case "fail":
+        return books === null || caller !== ADMINISTRATOR || !this.#hasGuards
+          ? INVALID
+          : this.#fail(entry, index, books);
       case "retry":
       case "discard":
         // Only a member can write this name into a stamp, after it has checked the caller.
@@ -234,7 +244,11 @@ export class RowBatch implements Disposable {
     if (this.#books === null) {
       // A cluster without any rows has no earlier behaviour to preserve.
       const isNew = this.#isEmpty();
-      const checks = { checks: "refuse", commandBytesMax: COMMAND_BYTES_DEFAULT } as const;
+      const checks = {
+        checks: "refuse",
+        commandBytesMax: COMMAND_BYTES_DEFAULT,
+        isGuarded: this.#hasGuards,
+      } as const;
       const first = { ...emptyLedger(index), isStrict: isNew, ...(isNew && hasChecks && checks) };
       this.#books = this.#openBooks(first);
       this.#digests.push({ index, digest: 0 });
@@ -341,6 +355,7 @@ export class RowBatch implements Disposable {
       ledger.isStrict ||= isRaised;
       if (terms !== undefined && (isRaised || (isFirst && this.#mode === "refuse"))) {
         ledger.checks = "refuse";
+        ledger.isGuarded ||= this.#hasGuards;
         ledger.commandBytesMax = terms.commandBytesMax;
         this.#followLedger();
         this.#changeIndexes(() => this.#indexes.switchTo(terms.indexes));
@@ -378,7 +393,7 @@ export class RowBatch implements Disposable {
       if (isOutOfResources(error, keyOf)) {
         throw error;
       }
-      return { kind: "rejected", ...refusalOf(error, logger) };
+      return this.#rejection(error);
     }
     if (keyed === null || books === null) {
       return this.#run(command, { ...origin, timer: null });
@@ -412,6 +427,20 @@ export class RowBatch implements Disposable {
     return this.#runTimer({ name, timer }, place, books);
   }
 
+  /** A command may have moved the timer since its trial runs, and it then gets new ones. */
+  #fail(
+    { name, atMs, message }: RowEntry & { readonly kind: "fail" },
+    index: number,
+    books: Books,
+  ): CommandResult {
+    const timer = books.timers.get(name);
+    if (timer?.atMs === atMs) {
+      books.timers.cancel(name);
+      this.#keepFailed({ name, timer, index }, { code: "RESOURCE_EXHAUSTED", message }, books);
+    }
+    return NOTHING;
+  }
+
   /** The result is false if no such timer is kept. A retry that fails is refused. */
   #resolve(
     { kind, name }: RowEntry & { readonly kind: "retry" | "discard" },
@@ -428,27 +457,40 @@ export class RowBatch implements Disposable {
   #runTimer(
     { name, timer }: { readonly name: string; readonly timer: Timer },
     place: Place,
-    { ledger, timers, failed }: Books,
+    books: Books,
   ): CommandResult {
+    const { ledger, timers } = books;
     const draft = this.#draft;
     draft.beginCommand();
-    const origin = { ...place, caller: null, timer: name, data: null };
+    const origin = { ...place, caller: null, timer: name, data: timer.json };
     const result = this.#run(decodeStored(timer.json), origin);
     if (result.kind === "applied") {
       return result;
     }
-    const isChecked = this.#mode !== "off";
-    if (isChecked && waitsForIndex(result)) {
+    if (this.#mode !== "off" && waitsForIndex(result)) {
       draft.unlimited(() => timers.set(name, ledger.timeMs + INDEX_WAIT_MS, timer.json));
       return result;
     }
-    const isKept = isChecked && draft.unlimited(() => failed.keep(name, timer, result));
+    this.#keepFailed({ name, timer, index: place.index }, result, books);
+    return result;
+  }
+
+  #keepFailed(
+    {
+      name,
+      timer,
+      index,
+    }: { readonly name: string; readonly timer: Timer; readonly index: number },
+    refusal: ProposalRefusal,
+    { failed }: Books,
+  ): void {
+    const isKept =
+      this.#mode !== "off" && this.#draft.unlimited(() => failed.keep(name, timer, refusal));
     this.#failedTimers += 1;
     this.#dependencies.logger.error(
       `a timer of the state machine has failed, and is ${isKept ? "kept for a retry" : "dropped"}`,
-      { timer: name, index: place.index, reason: result.message },
+      { timer: name, index, reason: refusal.message },
     );
-    return result;
   }
 
   /** The leader that has appended an entry reports it, so no other member and no replay does. */
@@ -466,7 +508,6 @@ export class RowBatch implements Disposable {
 
   /** Calls the application, and undoes its writes if it refuses the command. */
   #attempt(command: unknown, origin: Origin, report: CallReport): CommandResult {
-    const { logger } = this.#dependencies;
     const [draft, books, { catalog }] = [this.#draft, this.#books, this.#indexes];
     const { timerCount = 0, failedTimers = 0, failedBytes = 0 } = books?.ledger ?? {};
     const undo = (): void => {
@@ -476,28 +517,37 @@ export class RowBatch implements Disposable {
         Object.assign(books.ledger, { timerCount, failedTimers, failedBytes });
       }
     };
-    let result: CommandResult;
-    try {
-      result = { kind: "applied", result: this.#call(command, origin, report.log) };
-    } catch (error) {
-      // The application may have changed its input, so a client's command is parsed again.
-      const runAgain = (): unknown => {
-        undo();
-        report.stop();
-        const again = origin.data === null ? command : decodeStored(origin.data);
-        return this.#call(again, origin, report.log);
-      };
-      if (isOutOfResources(error, runAgain)) {
-        throw error;
+    // The application may have changed its input, so the command is parsed again.
+    const runAgain = (): Buffer => {
+      undo();
+      report.stop();
+      return this.#call(decodeStored(origin.data), origin, report.log);
+    };
+    const resultOf = (run: () => Buffer): CommandResult => {
+      try {
+        return { kind: "applied", result: run() };
+      } catch (error) {
+        if (isOutOfResources(error, runAgain)) {
+          throw error;
+        }
+        return this.#rejection(error);
       }
-      result = { kind: "rejected", ...refusalOf(error, logger) };
+    };
+    let result = resultOf(() => this.#call(command, origin, report.log));
+    // A library may draw a seed on its first use, which is at another command on each member. So
+    // only a command that draws in two runs is refused.
+    if (this.#guard?.drawnFrom) {
+      result = resultOf(runAgain);
     }
     const { failure } = draft;
     if (failure?.kind === "store") {
       throw failure.error;
     }
-    if (failure?.kind === "tooLarge") {
-      result = { kind: "rejected", ...refusalOf(failure.error, logger) };
+    if (this.#guard?.drawnFrom) {
+      const name = callName(origin.timer === null ? "command" : "timer", command);
+      result = this.#rejection(drawnError(name, this.#guard.drawnFrom));
+    } else if (failure?.kind === "tooLarge") {
+      result = this.#rejection(failure.error);
     }
     if (result.kind === "rejected") {
       undo();
@@ -517,7 +567,9 @@ export class RowBatch implements Disposable {
     const { logger, missing } = this.#dependencies;
     const [rules, books] = [this.#release, this.#books];
     this.#readBytes = 0;
-    const objection = data && objectionToInput(data);
+    const guard = books?.ledger.isGuarded ? new SourceGuard(books.ledger.timeMs) : undefined;
+    this.#guard = guard;
+    const objection = timer === null ? objectionToInput(data) : null;
     if (objection !== null) {
       this.#checks.raise(objection);
     }
@@ -539,9 +591,16 @@ export class RowBatch implements Disposable {
     };
     const stamped = books === null ? call : () => withEntryGlobals(context, call);
     return withoutStrayPromises(
-      this.#mode === "off" ? stamped : () => withLastingGlobals(libraryValues(context), stamped),
+      this.#mode === "off"
+        ? stamped
+        : () => withLastingGlobals({ ...libraryValues(context), guard }, stamped),
       logger,
     );
+  }
+
+  #rejection(error: unknown): CommandResult {
+    const refusal = refusalOf(error, this.#dependencies.logger);
+    return { kind: "rejected", ...(this.#hasGuards ? withShortMessage(refusal) : refusal) };
   }
 
   #warnAboutSize(resultBytes: number): void {
@@ -573,6 +632,6 @@ type Place = Pick<Command, "index" | "term">;
 interface Origin extends Place {
   readonly caller: string | null;
   readonly timer: string | null;
-  /** The JSON that a client has sent, or null for a timer. */
-  readonly data: Uint8Array | null;
+  /** The JSON that a client has sent, or that the timer has stored. */
+  readonly data: Uint8Array;
 }

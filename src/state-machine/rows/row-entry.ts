@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { asBuffer } from "../bytes.ts";
 import { valueAt } from "../../utils/json.ts";
+import type { DueTimer } from "../row-inspection.ts";
 import type { CheckMode } from "./checks.ts";
 import type { IndexSpec } from "./index-spec.ts";
 import { objectionToSize } from "./json-scan.ts";
@@ -18,6 +19,13 @@ export type RowEntry =
   | { readonly kind: "switch"; readonly version: number; readonly terms?: VersionTerms }
   /** Applies the command of a timer, if that timer is still set and due. */
   | { readonly kind: "timer"; readonly name: string }
+  /** Keeps a timer as failed without running it, if it is still set for `atMs`. */
+  | {
+      readonly kind: "fail";
+      readonly name: string;
+      readonly atMs: number;
+      readonly message: string;
+    }
   /** Runs or removes a timer that has failed. */
   | { readonly kind: "retry" | "discard"; readonly name: string }
   /** Continues to build and to delete indexes. */
@@ -39,6 +47,7 @@ const NAMED = [
   ["retry", Buffer.from("\0retry ")],
   ["discard", Buffer.from("\0discard ")],
 ] as const;
+const FAIL_MARK = "\0fail ";
 export const INDEX_STEP: Buffer = Buffer.from("\0indexes");
 
 export function encodeSwitch(version: number, terms?: VersionTerms): Buffer {
@@ -53,6 +62,12 @@ export function encodeFiring(name: Uint8Array): Buffer {
 
 export function encodeResolution(kind: "retry" | "discard", name: string): Buffer {
   return Buffer.from(`\0${kind} ${name}`);
+}
+
+/** Returns the entry that takes the place of a timer's firing after its trial runs have failed. */
+export function encodeFailure({ atMs, firing }: DueTimer, message: string): Buffer {
+  const hex = asBuffer(firing).toString("hex", NAMED[0][1].length);
+  return Buffer.from(`${FAIL_MARK}${atMs} ${hex} ${message}`);
 }
 
 /** In the mode `refuse`, a command with too many values is not parsed. */
@@ -70,7 +85,18 @@ export function decodeRowEntry(data: Uint8Array, mode: CheckMode = "off"): RowEn
       return { kind, name: bytes.toString("utf8", mark.length) };
     }
   }
-  return INDEX_STEP.equals(bytes) ? { kind: "indexStep" } : decodeSwitch(bytes.toString());
+  if (INDEX_STEP.equals(bytes)) {
+    return { kind: "indexStep" };
+  }
+  const text = bytes.toString();
+  return text.startsWith(FAIL_MARK) ? decodeFailure(text) : decodeSwitch(text);
+}
+
+function decodeFailure(text: string): RowEntry {
+  const [, atMs, hex = "", message = ""] = /^\0fail (\d{1,16}) ([\da-f]+) (.*)$/s.exec(text) ?? [];
+  return atMs === undefined
+    ? { kind: "invalid" }
+    : { kind: "fail", name: Buffer.from(hex, "hex").toString(), atMs: Number(atMs), message };
 }
 
 function decodeSwitch(text: string): RowEntry {

@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import type { Logger } from "../../utils/logger.ts";
 import type { CommandRejection, ProposalRefusal } from "../types.ts";
 
@@ -32,6 +33,9 @@ const OUT_OF_RESOURCES: ReadonlySet<unknown> = new Set([
 /** To cut a string from `repeat` or `+`, V8 first builds all of it, which could fill the heap. */
 export const CUT_CHARACTERS_MAX: number = 1024 * 1024;
 
+/** Sessions and statuses hold no more of a message than this. It is part of the format. */
+const MESSAGE_CHARACTERS_MAX = 8192;
+
 /** Returns an error that refuses a command or a query with this code and message. */
 export function ruleError(code: RuleCode, message: string): Error {
   return Object.assign(new Error(message), { code });
@@ -50,6 +54,19 @@ export function refusalOf(error: unknown, logger: Logger): ProposalRefusal {
   logger.warn("the state machine failed", { err: withoutHugeMessage(error) });
   const message = `the state machine failed with a ${type.name}, which the node's log explains; nothing was written`;
   return { code: "INVALID_ARGUMENT", message };
+}
+
+/** Limits the message of a command's refusal, as members do from format version 20 on. */
+export function withShortMessage({ code, message }: ProposalRefusal): ProposalRefusal {
+  if (message.length > CUT_CHARACTERS_MAX) {
+    // The length is left out, because it depends on the release that the definition has imported.
+    const sentence = `the state machine has thrown a message of more than ${CUT_CHARACTERS_MAX} characters; nothing was written`;
+    return { code: "RESOURCE_EXHAUSTED", message: sentence };
+  }
+  // A slice alone would keep the whole text in memory.
+  return message.length > MESSAGE_CHARACTERS_MAX
+    ? { code, message: Buffer.from(message.slice(0, MESSAGE_CHARACTERS_MAX)).toString() }
+    : { code, message };
 }
 
 /**

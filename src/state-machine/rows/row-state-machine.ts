@@ -181,8 +181,8 @@ class RowStateMachine implements StateMachine {
   checkProposal(data: Uint8Array): ProposalRefusal | null {
     const entry = decodeRowEntry(data, this.#mode);
     // Anybody may ask for a timer or a step of a build, because only what is due can happen. The
-    // right to resolve a failed timer is checked when the entry is applied.
-    const isOfChecks = ["indexStep", "retry", "discard"].includes(entry.kind);
+    // right to fail or resolve a timer is checked when the entry is applied.
+    const isOfChecks = ["indexStep", "fail", "retry", "discard"].includes(entry.kind);
     const isAllowed =
       entry.kind === "command" ||
       // Only a refusal from the log tells a client that no earlier attempt has taken effect.
@@ -204,7 +204,11 @@ class RowStateMachine implements StateMachine {
     if (entry.kind === "indexStep") {
       return inForce(this.#catalog).every(({ next }) => next === null);
     }
-    return entry.kind === "discard" || (entry.kind === "command" && frees(entry.command));
+    return (
+      entry.kind === "discard" ||
+      entry.kind === "fail" ||
+      (entry.kind === "command" && frees(entry.command))
+    );
   }
 
   async apply(commands: readonly Command[], batch: StateBatch): Promise<readonly CommandResult[]> {
@@ -394,18 +398,20 @@ class RowStateMachine implements StateMachine {
       follow: (request, options) => this.#follow(request, options),
       answerSome: (queries, limits) => this.#answerSome(queries, limits),
       administration: this.#administration(),
-      trials: this.#rules.trialRuns
-        ? new CommandTrials({
-            rules: forTrials,
-            known: this.#known,
-            names: this.#reports.names,
-            state: () => ({
-              view: this.#store.view(),
-              ledger: this.#ledger,
-              catalog: this.#catalog,
-            }),
-          })
-        : undefined,
+      trials:
+        this.#rules.trialRuns !== false
+          ? new CommandTrials({
+              rules: forTrials,
+              known: this.#known,
+              names: this.#reports.names,
+              isGuarded: () => this.#ledger?.isGuarded === true,
+              state: () => ({
+                view: this.#store.view(),
+                ledger: this.#ledger,
+                catalog: this.#catalog,
+              }),
+            })
+          : undefined,
     };
   }
 

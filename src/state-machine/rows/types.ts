@@ -133,8 +133,8 @@ export interface RowRules {
    */
   readonly commandBytesMax?: number;
   /**
-   * If this is set, the member that receives a command first runs it on its present rows, and does
-   * not propose it if that runs out of time, stack or memory. Changing it needs no new `version`.
+   * The member that receives a command first runs it on its present rows, and does not propose it
+   * if that runs out of time, stack or memory. `false` turns this off. It needs no new `version`.
    */
   readonly trialRuns?: TrialOption;
   /** True for commands that free more space than they need: a full volume accepts only these. */

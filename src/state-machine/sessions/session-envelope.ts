@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import {
   FORMAT_VERSION_CHECKS,
+  FORMAT_VERSION_GUARDS,
   FORMAT_VERSION_STAMPS,
   FORMAT_VERSION_STORED_INDEXES,
 } from "../../model/format-versions.ts";
@@ -48,13 +49,10 @@ const HEADER_BYTES = 6;
 const KIND_PLAIN = 1;
 const KIND_OPEN = 2;
 const KIND_REQUEST = 3;
+/** The stamps of the format versions from 17 on have consecutive kinds, which begin here. */
 const KIND_STAMPED = 4;
-const KIND_CHECKED = 5;
-const KIND_STORED_INDEXES = 6;
 const VARINT_BYTES_MAX = 8;
 const STAMPED_HEADER: Uint8Array = header(KIND_STAMPED);
-const CHECKED_HEADER: Uint8Array = header(KIND_CHECKED);
-const STORED_INDEXES_HEADER: Uint8Array = header(KIND_STORED_INDEXES);
 
 /**
  * Returns true if the bytes begin like a session envelope (the header that ties a command to a
@@ -104,14 +102,13 @@ export function encodeSessionProposal(request: SessionRequest, data: Uint8Array)
  * forge one, because `encodePlainProposal` wraps whatever looks like an envelope.
  */
 export function encodeStamped(stamp: Stamp, proposal: Uint8Array): Uint8Array {
-  const { timeMs, caller, hasChecks = false, readsStoredIndexes = false } = stamp;
+  const { timeMs, caller } = stamp;
   const callerBytes = caller === null ? 0 : Buffer.byteLength(caller);
   const bytes = Buffer.allocUnsafe(
     HEADER_BYTES + 2 * VARINT_BYTES_MAX + callerBytes + proposal.length,
   );
-  bytes.set(
-    readsStoredIndexes ? STORED_INDEXES_HEADER : hasChecks ? CHECKED_HEADER : STAMPED_HEADER,
-  );
+  bytes.set(STAMPED_HEADER);
+  bytes[5] = KIND_STAMPED + formatVersionFor(stamp) - FORMAT_VERSION_STAMPS;
   let at = writeVarint(bytes, writeVarint(bytes, HEADER_BYTES, timeMs), callerBytes);
   at += caller === null ? 0 : bytes.write(caller, at);
   bytes.set(proposal, at);
@@ -119,21 +116,31 @@ export function encodeStamped(stamp: Stamp, proposal: Uint8Array): Uint8Array {
 }
 
 export function isStamped(bytes: Uint8Array): boolean {
-  const kind = bytes[5];
-  const isStamp = kind === KIND_STAMPED || kind === KIND_CHECKED || kind === KIND_STORED_INDEXES;
+  const version = formatVersionOfStamp(bytes);
+  const isStamp = version >= FORMAT_VERSION_STAMPS && version <= FORMAT_VERSION_GUARDS;
   return isStamp && hasMark(bytes) && bytes[4] === SESSION_FORMAT;
 }
 
 /** Returns the format version that a stamped entry needs. */
 export function formatVersionOfStamp(bytes: Uint8Array): number {
-  if (bytes[5] === KIND_STORED_INDEXES) {
+  return FORMAT_VERSION_STAMPS + (bytes[5] ?? 0) - KIND_STAMPED;
+}
+
+function formatVersionFor({ hasChecks, readsStoredIndexes, hasGuards }: Stamp): number {
+  if (hasGuards === true) {
+    return FORMAT_VERSION_GUARDS;
+  }
+  if (readsStoredIndexes === true) {
     return FORMAT_VERSION_STORED_INDEXES;
   }
-  return bytes[5] === KIND_CHECKED ? FORMAT_VERSION_CHECKS : FORMAT_VERSION_STAMPS;
+  return hasChecks === true ? FORMAT_VERSION_CHECKS : FORMAT_VERSION_STAMPS;
 }
 
 /** Returns the stamp that an entry gets in a cluster with this format version. */
 export function stampOf(formatVersion: number, timeMs: number, caller: string | null): Stamp {
+  if (formatVersion >= FORMAT_VERSION_GUARDS) {
+    return { timeMs, caller, hasChecks: true, readsStoredIndexes: true, hasGuards: true };
+  }
   if (formatVersion >= FORMAT_VERSION_STORED_INDEXES) {
     return { timeMs, caller, hasChecks: true, readsStoredIndexes: true };
   }

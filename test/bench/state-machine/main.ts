@@ -1,6 +1,6 @@
 /**
  * `npm run bench:state-machine -- [--seconds N] [--rounds N] [--timers N] [--watches N]`: the
- * commands of a definition beside puts of the key-value store, again with trial runs, and again
+ * commands of a definition beside puts of the key-value store, again without trial runs, and again
  * with many pending timers and unrelated live queries. The clusters run at the same time, and get
  * the load in alternation.
  */
@@ -19,7 +19,7 @@ const KEYS = 20_000;
 const TIMERS_PER_COMMAND = 1000;
 const VALUE = "v".repeat(256);
 const MODULE = fileURLToPath(new URL("machine.mjs", import.meta.url));
-const TRIED_MODULE = fileURLToPath(new URL("tried.mjs", import.meta.url));
+const UNTRIED_MODULE = fileURLToPath(new URL("untried.mjs", import.meta.url));
 
 const { values } = parseArgs({
   options: {
@@ -118,7 +118,7 @@ async function start(name: string, args: readonly string[]): Promise<OurCluster>
 try {
   const keys = await start("keys", []);
   const plain = await start("definition", [`--state-machine=${MODULE}`]);
-  const tried = await start("definition with trial runs", [`--state-machine=${TRIED_MODULE}`]);
+  const untried = await start("untried definition", [`--state-machine=${UNTRIED_MODULE}`]);
   const busy = await start("busy definition", [`--state-machine=${MODULE}`]);
   using client = connectClient([(await busy.leader()).endpoint], { timeoutMs: 120_000 });
   for (let from = 0; from < timers; from += TIMERS_PER_COMMAND) {
@@ -133,7 +133,7 @@ try {
   const cases = [
     ["puts", keys, put],
     ["commands", plain, command({ hasSession: false })],
-    ["commands with trial runs", tried, command({ hasSession: false })],
+    ["commands without trial runs", untried, command({ hasSession: false })],
     ["commands in sessions", plain, command({ hasSession: true })],
     [`commands, ${timers} timers, ${watches} live queries`, busy, command({ hasSession: false })],
   ] as const;

@@ -132,6 +132,7 @@ describe("local up for a running cluster with a custom state machine", () => {
 
   it("leads from a command that crashes every member to a corrected module", async () => {
     const module = (poison: string): string => `export const query = (_, rows) => rows.get("last");
+      export const trialRuns = false;
       export function apply(command, rows) {
         if (command.secret) { ${poison} }
         rows.put("last", command);

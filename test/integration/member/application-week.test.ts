@@ -261,6 +261,25 @@ describe("a definition over HTTP", () => {
     expect(await put("k, other")).toBeGreaterThan(Number(index));
   });
 
+  it("reads an Idempotency-Key as UTF-8, and refuses keys that have two meanings", async () => {
+    const scene = await Scene.start({ size: 1 });
+    const input = { key: "a", value: 1 };
+    const post = (key: string) => scene.post("commands/put", input, { "idempotency-key": key });
+    const call = (key: string) =>
+      scene.call("put", JSON.stringify(input), `--idempotency-key=${key}`).finished;
+
+    // The last byte of "à" is a space in Latin-1.
+    for (const key of ["josé", "订单 voilà"]) {
+      const index: unknown = JSON.parse((await call(key)).stdout);
+      expect(await post(Buffer.from(key).toString("latin1"))).toEqual([200, index]);
+    }
+    expect(await post("josé")).toMatchObject([
+      400,
+      { message: expect.stringContaining("must be UTF-8"), outcome: "notDone" },
+    ]);
+    expect((await call('"k"')).stderr).toContain("an HTTP header would change it");
+  });
+
   it("names a malformed timeout or a compressed body as the mistake", async () => {
     const scene = await Scene.start({ size: 1 });
     const invalid = (text: string) => [

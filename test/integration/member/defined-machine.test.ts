@@ -16,6 +16,7 @@ import {
 import { encodeStamped } from "../../../src/state-machine/sessions/session-envelope.ts";
 import { type Bank, bank } from "../../support/defined-bank.ts";
 import { freePort } from "../../support/free-port.ts";
+import { poll } from "../../support/poll.ts";
 import { propose } from "./patient-calls.ts";
 
 const PATIENT = { timeoutMs: Infinity };
@@ -162,6 +163,36 @@ describe("a cluster with a definition", () => {
     expect(await again.query.all()).toEqual([["soon", 2]]);
   });
 
+  it("stamps and tries what is passed to member.node.propose", async () => {
+    const depth = (): number => 1 + depth();
+    const stateMachine = {
+      apply: (command: unknown) => (command === "recurse" ? depth() : Date.now()),
+      query: () => null,
+    };
+    const member = await start(0, { peers: [], stateMachine });
+    const firstMs = Number(await propose(member, "now"));
+    await poll("the time moves on", () => Date.now() > firstMs);
+
+    const { result } = await member.node.propose(Buffer.from('"now"'), PATIENT);
+
+    expect(result.kind === "applied" && Number(result.result)).toBeGreaterThan(firstMs);
+    await expect(member.node.propose(Buffer.from('"recurse"'), PATIENT)).rejects.toMatchObject({
+      detail: { code: "STATE_MACHINE", rejection: "RESOURCE_EXHAUSTED" },
+    });
+    await expect(member.propose("recurse", PATIENT)).rejects.toMatchObject({
+      code: "RESOURCE_EXHAUSTED",
+    });
+  });
+
+  it("refuses an idempotency key that an HTTP header would change", async () => {
+    const client = createClient<Bank>([addresses[0] ?? ""]);
+    clients.push(client);
+
+    for (const idempotencyKey of ['"k"', "k, k", " k", "k\t"]) {
+      await expect(client.whoami(undefined, { idempotencyKey })).rejects.toThrow(TypeError);
+    }
+  });
+
   it("names the caller that the member has set, and none that a client has made up", async () => {
     const member = await start(0, { peers: [] });
     const named = member.client<Bank>({ ...PATIENT, caller: "shop" });
@@ -204,5 +235,6 @@ describe("a new cluster with a module of apply and query", () => {
     const rows = await Promise.all(members.map((member) => member.query(null, PATIENT)));
     expect(rows[0]).toEqual([3, 3, expect.any(Number), expect.any(String)]);
     expect(rows).toEqual([rows[0], rows[0], rows[0]]);
+    expect(first?.node.status().formats.used).toBe(20);
   });
 });

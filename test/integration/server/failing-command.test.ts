@@ -17,7 +17,7 @@ async function poisoned(poison: string, options: RaftNodeProcessOptions) {
   const module = join(folder, "rules.mjs");
   writeFileSync(
     module,
-    `export const query = () => null;
+    `export const query = () => null, trialRuns = false;
      export function apply(command) { if (command === "bad") misbehave(); }
      function misbehave() { ${poison} }`,
   );

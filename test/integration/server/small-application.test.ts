@@ -36,6 +36,7 @@ const fill = ({ prefix, from = 0, count, value }, { rows }) => {
 const hoarded = [];
 const list = (prefix, { rows }) => [...rows.entries({ prefix })];
 exports.default = defineStateMachine({
+  trialRuns: { timeoutMs: 30_000 },
   timers: [bell],
   commands: {
     fill,
@@ -191,6 +192,7 @@ describe("a member with 256 MiB and a definition", () => {
   it("tells the truth about a long refusal and a large result when they are retried", async () => {
     const { run } = await startSmallMember("--command-timeout-seconds=0");
 
+    expect(await run("refuse", 400_000_000, "huge")).toContain("has thrown a message of more than");
     const first = await run("refuse", 100_000, "refusal");
     await run("text", 8 * 1024 - 1, "result");
 

@@ -6,22 +6,30 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { connect } from "../../../src/client/index.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { pageText } from "../../support/fetch-page.ts";
+import { freePort } from "../../support/free-port.ts";
 import { fullOnly } from "../../support/full-only.ts";
 import { note } from "../../support/note.ts";
 import { poll } from "../../support/poll.ts";
+import { startRaftctl } from "../../support/raftctl-child.ts";
 import { newFolder, startCluster } from "../../support/test-members.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 /** The limit is the default one of a member with the usual election timeout. */
 const MODULE = `
-import { defineStateMachine } from "./product/dist/define/index.js";
+import { defineStateMachine, defineTimer } from "./product/dist/define/index.js";
 const WORD = /\\w+/g;
+const later = defineTimer("later", (step, { rows }) => {
+  for (let at = 0; at < 10; at += step);
+  rows.put("timer", step);
+});
 export default defineStateMachine({
+  timers: [later],
   trialRuns: { timeoutMs: 400 },
   commands: {
     add: (key, { rows }) => rows.put("n/" + key, [Date.now(), Math.random()]),
     spin: (_input, { rows }) => { rows.put("trace", 1); for (;;) Math.random(); },
     recurse: (_input, { rows }) => { const depth = () => (rows.get("a"), 1 + depth()); return depth(); },
+    set: (_input, { timers, now }) => [0, 1].forEach((step) => timers.set(later, step, { at: now + step, input: step })),
     firstWord: (text) => WORD.exec(text)?.[0],
     stuck: () => { for (WORD.exec("word ".repeat(100)); ; ); },
     promises: () => { for (const notify = async () => {}; ; ) notify(); },
@@ -35,10 +43,10 @@ export default defineStateMachine({
   },
 });`;
 
-async function startMembers(size: number) {
+async function startMembers(size: number, module = MODULE) {
   const folder = await newFolder();
   symlinkSync(ROOT, join(folder, "product"));
-  writeFileSync(join(folder, "app.mjs"), MODULE);
+  writeFileSync(join(folder, "app.mjs"), module);
   const args = [`--state-machine=${join(folder, "app.mjs")}`, "--memory-limit-mb=256"];
   const cluster = await startCluster({ size, args });
   const nodes = [...cluster.nodes.values()];
@@ -158,6 +166,47 @@ describe("members with 256 MiB and trial runs", () => {
 
     const word = await session.propose('{"command": "firstWord", "input": "one two three"}');
     expect(String(word)).toBe('"one"');
+  });
+
+  it("keep an endless timer as failed, run the next one, and try a retry too", async () => {
+    const { nodes, client, post } = await startMembers(2);
+    const [node] = nodes;
+    const late = "the timer later/0 took longer than 400 ms in its trial run";
+
+    await client.propose('{"command": "set"}');
+    await poll("the second timer runs", async () => {
+      return (await post(1, "queries/keys")).text === '["timer"]\n';
+    });
+
+    const folder = await newFolder();
+    const access = [
+      `--admin-endpoint=${node?.addresses.admin}`,
+      `--admin-token-file=${folder}/token`,
+    ];
+    writeFileSync(join(folder, "token"), node?.token ?? "");
+    const timers = (...words: readonly string[]) =>
+      startRaftctl(["timers", ...words, ...access], { folder }).finished;
+    const { stdout, stderr } = await timers("retry", "later/0");
+    expect(stdout + stderr).toContain(late);
+    expect((await timers("list", "--json")).stdout).toContain(late);
+  });
+
+  it("start with a module that opens a port, or that can be imported only once", async () => {
+    const port = await freePort();
+    const listens = `import { createServer } from "node:net"; createServer().listen(${port}, "localhost").unref();`;
+    const registers =
+      'if (globalThis.metric) throw new Error("registered"); globalThis.metric = 1;';
+
+    for (const [effect, warning] of [
+      [listens, "an error of that copy is ignored: listen EADDRINUSE"],
+      [registers, "cannot be imported a second time: registered"],
+    ] as const) {
+      const module = effect + MODULE.replace("trialRuns: { timeoutMs: 400 },", "");
+      const { nodes, client } = await startMembers(1, module);
+
+      await expect(client.propose('{"command": "recurse"}')).rejects.toThrow("in its trial run");
+      expect(nodes[0]?.logLines.join("\n")).toContain(warning);
+    }
   });
 
   it("are asked only once by a client, whose session goes on", async () => {

@@ -2,7 +2,7 @@
 import { raft } from "../../../src/gen/proto.js";
 import {
   FORMAT_VERSION_CHECKPOINTS,
-  FORMAT_VERSION_STORED_INDEXES,
+  FORMAT_VERSION_GUARDS,
 } from "../../../src/model/format-versions.ts";
 import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
 import { LedgerWriter, outcomeOfAnswer } from "../../support/ledger-writer.ts";
@@ -65,7 +65,7 @@ export function counterLoad({ cluster, release, random }: LoadParts): Load {
     return Buffer.from(raft.v1.QueryResponse.decode(answer.message).result).toString() === "1";
   };
   return {
-    baseFormat: FORMAT_VERSION_STORED_INDEXES,
+    baseFormat: FORMAT_VERSION_GUARDS,
     get acknowledgedCount() {
       writer.checkNoError();
       return writer.acknowledged.length;

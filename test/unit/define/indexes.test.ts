@@ -164,11 +164,12 @@ describe("an index", () => {
         age: [1],
       });
     const commands = { ...FUNCTIONS.commands, wide };
-    const previous = defineStateMachine({ ...FUNCTIONS, commands });
+    const previous = defineStateMachine({ ...FUNCTIONS, commands, trialRuns: false });
     const next = defineStateMachine({
       ...FUNCTIONS,
       commands,
       version: 2,
+      trialRuns: false,
       previous,
       tables: [users],
     });

@@ -1,4 +1,3 @@
-import { randomUUID } from "node:crypto";
 import { describe, expect, expectTypeOf, it } from "vitest";
 import { z } from "zod";
 import {
@@ -192,11 +191,13 @@ describe("the test cluster", () => {
 
   it("finds commands that are not deterministic, but allows Date and Math.random", async () => {
     let calls = 0;
+    const ids = ["a", "b", "c", "d"];
     const timer = defineTimer<number>("timer", () => {});
     const definition = defineStateMachine({
+      trialRuns: false,
       timers: [timer],
       commands: {
-        id: (_input: void, { rows }) => rows.put("id", randomUUID()),
+        id: (_input: void, { rows }) => rows.put("id", String(ids.pop())),
         count: () => (calls += 1),
         wait: (_input: void, { timers }) => timers.set(timer, "a", { at: 0, input: (calls += 1) }),
         fine: (_input: void, { rows }) => rows.put("fine", [Date.now(), Math.random()]),

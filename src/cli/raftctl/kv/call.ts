@@ -1,6 +1,7 @@
 import { RaftClientError } from "../../../client/client-error.ts";
 import { callsOf } from "../../../client/create-client.ts";
 import type { MemberClient } from "../../../client/member-client.ts";
+import { whyNotIdempotencyKey } from "../../../utils/idempotency-key.ts";
 import { callWithJson } from "../../../utils/call-json.ts";
 import { describeJsonMistake, withoutByteOrderMark } from "../../../utils/json-text.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
@@ -22,6 +23,10 @@ export async function call(context: CommandContext): Promise<ExitCode> {
     terminal.note(`calling ${name} without input: add -f - to read it from standard input`);
   }
   const idempotencyKey = command.values.get("idempotency-key");
+  const problem = whyNotIdempotencyKey(idempotencyKey);
+  if (problem !== null) {
+    throw usage(problem);
+  }
   using client = await connectTo(context, "kv get");
   const print = (result: Uint8Array): void => terminal.out(Buffer.from(result).toString());
   try {

@@ -25,13 +25,14 @@ describe("the use of a new storage format", () => {
     ]);
     isLeader = true;
     used = 6;
+    usable = 7;
     refusal: Error | null = null;
 
     constructor(delayMs: number) {
       const node = {
         isLeader: () => this.isLeader,
         status: () => {
-          const formats = { used: this.used, knownByAll: 0, known: this.known };
+          const formats = { used: this.used, usable: this.usable, known: this.known };
           return { formats } as unknown as NodeStatus;
         },
         useFormat: async (version: number) => {
@@ -53,6 +54,16 @@ describe("the use of a new storage format", () => {
       });
     }
   }
+
+  it("goes as far as the owner's limit allows, and further once that is lifted", async () => {
+    const leader = Object.assign(new Leader(0), { used: 4, usable: 6 });
+    await leader.pass(1000);
+
+    leader.usable = 7;
+    await leader.pass(1000);
+
+    expect(leader.begun).toEqual([6, 7]);
+  });
 
   it("begins a day after the last member without it was seen, once", async () => {
     const leader = new Leader(24 * HOUR_MS);

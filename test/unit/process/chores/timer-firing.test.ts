@@ -1,6 +1,8 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import { TimerFiring } from "../../../../src/process/chores/timer-firing.ts";
 import type { RowInspection } from "../../../../src/state-machine/row-inspection.ts";
+import { decodeRowEntry, encodeFiring } from "../../../../src/state-machine/rows/row-entry.ts";
+import { decodeStamped } from "../../../../src/state-machine/sessions/session-envelope.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { settle } from "../../../support/node-harness.ts";
@@ -31,7 +33,7 @@ function leader(): (timers: readonly number[]) => Promise<readonly number[]> {
       nowMs: () => 1,
       needsBeginning: false,
       begin: async () => undefined,
-      stampAt: (timeMs, caller) => ({ timeMs, caller }),
+      prepare: async (proposal) => proposal,
     },
     clock,
     logger: SILENT_LOGGER,
@@ -71,5 +73,72 @@ describe("the rounds of timers", () => {
     expect(await fire(times(50, 0))).toEqual([50]);
     await fire([]);
     expect(await fire(times(2, 1))).toEqual([1, 1]);
+  });
+});
+
+describe("a timer that fails its trial run", () => {
+  /** Lets the timers a, b and c fall due. The first trial runs of b are late. */
+  function leaderWith({ lateTrials }: { readonly lateTrials: number }) {
+    const clock = new ManualClock();
+    const due = ["a", "b", "c"];
+    const seen = { trials: 0, entries: [] as string[], canFail: true };
+    const dueTimers: RowInspection["dueTimers"] = ({ limit }) =>
+      due.slice(0, limit).map((name) => ({ atMs: 0, firing: encodeFiring(Buffer.from(name)) }));
+    const firing = new TimerFiring({
+      node: {
+        isLeader: () => true,
+        propose: async (data) => {
+          const { kind } = decodeRowEntry(decodeStamped(data).proposal);
+          if (kind === "fail" && !seen.canFail) {
+            throw new Error("this needs format version 20");
+          }
+          seen.entries.push(`${kind} ${due.shift()}`);
+          return { index: 1, term: 1, result: { kind: "applied", result: new Uint8Array(0) } };
+        },
+      },
+      application: {
+        rows: { dueTimers } as RowInspection,
+        nowMs: () => 1,
+        needsBeginning: false,
+        begin: async () => undefined,
+        prepare: async (proposal) =>
+          String(proposal).endsWith("b") && (seen.trials += 1) <= lateTrials
+            ? { code: "RESOURCE_EXHAUSTED", message: "it is late" }
+            : proposal,
+      },
+      clock,
+      logger: SILENT_LOGGER,
+    });
+    onTestFinished(() => firing[Symbol.dispose]());
+    const pass = async (seconds: number): Promise<void> => {
+      for (let second = 0; second < seconds; second += 1) {
+        clock.advance(1050);
+        await settle();
+      }
+    };
+    return { seen, pass };
+  }
+
+  it.each([
+    [2, "timer b"],
+    [Infinity, "fail b"],
+  ])("%d times leads to the entry '%s', in its order", async (lateTrials, entry) => {
+    const { seen, pass } = leaderWith({ lateTrials });
+
+    await pass(5);
+
+    expect(seen).toMatchObject({ trials: 3, entries: ["timer a", entry, "timer c"] });
+  });
+
+  it("is neither run nor tried again while the cluster cannot use format version 20", async () => {
+    const { seen, pass } = leaderWith({ lateTrials: Infinity });
+    seen.canFail = false;
+    await pass(10);
+    expect(seen.entries).toEqual(["timer a"]);
+
+    seen.canFail = true;
+    await pass(1);
+
+    expect(seen).toMatchObject({ trials: 3, entries: ["timer a", "fail b", "timer c"] });
   });
 });

@@ -92,7 +92,7 @@ describe("a cluster's first stamp", () => {
       },
     });
 
-    await expect(application.stamp(Uint8Array.of(1), CALL)).rejects.toBe(refusal);
+    await expect(application.prepare(Uint8Array.of(1), CALL)).rejects.toBe(refusal);
     expect(reads).toBe(1);
   });
 });

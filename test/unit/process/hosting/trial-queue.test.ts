@@ -6,7 +6,13 @@ import type { QueryLimits, TrialVerdict } from "../../../../src/state-machine/ro
 import { SystemClock } from "../../../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 
-const REFUSED = { kind: "refused", resource: "time", name: "bad", message: "it is late" } as const;
+const REFUSED = {
+  kind: "refused",
+  resource: "time",
+  call: "command",
+  name: "bad",
+  message: "it is late",
+} as const;
 const [ANN, BOB] = [createParty("user", "ann"), createParty("user", "bob")];
 
 /** Each round tries one command, whose text chooses its verdict. */
@@ -24,7 +30,7 @@ function queueWith({ timeoutMs = null }: { readonly timeoutMs?: number | null } 
     return [text.startsWith("bad") ? REFUSED : { kind: text === "starved" ? "starved" : "passed" }];
   };
   const queue = new TrialQueue(
-    { electionTimeoutMs: 1000 },
+    { electionTimeoutMs: 1000, commandTimeoutSeconds: 10 },
     {
       trials: { timeoutMs, runSome },
       newCommandIn: (data) => (String(data) === "retry" ? null : { data, stamp: undefined }),
@@ -55,6 +61,7 @@ describe("the queue of trial runs", () => {
   it.each([
     [null, 400],
     [2500, 2500],
+    [30_000, 8000],
   ])(
     "with the option %s gives every command %d ms, also after a failure",
     async (timeoutMs, expected) => {
@@ -73,6 +80,17 @@ describe("the queue of trial runs", () => {
     await expect(send("good", { deadlineMs: 0 })).rejects.toThrow("was not proposed");
     const abandoned = { party: ANN, deadlineMs: Infinity, signal: AbortSignal.abort() };
     await expect(queue.whyNotPropose(Buffer.from("good"), abandoned)).rejects.toThrow("had ended");
+    expect(tried).toEqual([]);
+  });
+
+  it("tries nothing once its member has stopped", async () => {
+    const { queue, send, tried } = queueWith();
+    const waiting = send("good");
+
+    queue[Symbol.dispose]();
+
+    await expect(waiting).rejects.toMatchObject({ code: "STOPPED" });
+    await expect(send("good")).rejects.toMatchObject({ code: "STOPPED" });
     expect(tried).toEqual([]);
   });
 

@@ -6,11 +6,13 @@ import {
   MemoryStateStore,
 } from "../../../../src/state-machine/memory-state-store.ts";
 import type { TrialVerdict } from "../../../../src/state-machine/row-inspection.ts";
+import { encodeFailure } from "../../../../src/state-machine/rows/row-entry.ts";
 import { rowStateMachine } from "../../../../src/state-machine/rows/row-state-machine.ts";
 import {
   encodeOpenSession,
   encodeSessionProposal,
   encodeStamped,
+  stampOf,
 } from "../../../../src/state-machine/sessions/session-envelope.ts";
 import { hideSessionRows } from "../../../../src/state-machine/sessions/session-rows.ts";
 import { SessionStateMachine } from "../../../../src/state-machine/sessions/session-state-machine.ts";
@@ -22,10 +24,13 @@ const clock = { now: () => 0 };
 const bell = defineTimer("bell", () => undefined);
 /** The commands read this, as they must not in a real application. */
 const outside = { runs: 0, pauses: 0, spins: true };
+const endless = defineTimer("endless", () => {
+  while (outside.spins);
+});
 
 const definition = defineStateMachine({
   trialRuns: { timeoutMs: 50 },
-  timers: [bell],
+  timers: [bell, endless],
   commands: {
     write(key: string, { rows, timers, log, now }) {
       outside.runs += 1;
@@ -69,6 +74,7 @@ const definition = defineStateMachine({
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
       }
     },
+    setEndless: (_input: void, { timers, now }) => timers.set(endless, "a", { at: now }),
     refuse(message: string) {
       throw new RangeError(message);
     },
@@ -113,6 +119,7 @@ describe("a trial run", () => {
     expect(verdictOn(await started(), { command }, timeoutMs)).toEqual({
       kind: "refused",
       resource,
+      call: "command",
       name: command,
       message: expect.stringContaining(`the command ${command} ${words} in its trial run`),
     });
@@ -226,6 +233,47 @@ describe("a trial run", () => {
   });
 });
 
+describe("the failure of a timer that has not passed its trial runs", () => {
+  async function withDueTimer() {
+    const driver = await started();
+    await driver.apply({ command: "setEndless" });
+    const [due] = driver.inspection.dueTimers({ nowMs: T0, limit: 1 });
+    const kept = () => driver.inspection.administration?.failedTimers("");
+    return { driver, failure: encodeFailure(due!, "it is late"), kept };
+  }
+
+  it("keeps the timer once, without running it", async () => {
+    const { driver, failure, kept } = await withDueTimer();
+
+    await driver.guardedAt(T0, "root").applyBytes([failure, failure]);
+
+    expect(kept()).toMatchObject([
+      { name: "endless/a", dueMs: T0, code: "RESOURCE_EXHAUSTED", message: "it is late" },
+    ]);
+    expect(driver.inspection.timers()).toEqual({ pending: 0, failed: 1 });
+  });
+
+  it("spares a timer that has been set again meanwhile", async () => {
+    const { driver, failure, kept } = await withDueTimer();
+    await driver.guardedAt(T0 + 1).apply({ command: "setEndless" });
+
+    await driver.guardedAt(T0 + 1, "root").applyBytes([failure]);
+
+    expect([kept(), driver.inspection.timers().pending]).toEqual([[], 1]);
+  });
+
+  it.each([
+    [20, "ann"],
+    [19, "root"],
+  ])("is refused with format version %d from %s", async (format, caller) => {
+    const { driver, failure, kept } = await withDueTimer();
+    driver.stamp = stampOf(format, T0, caller);
+
+    expect(await driver.applyBytes([failure])).toEqual([expect.stringMatching(/^INVALID_ARG/)]);
+    expect(kept()).toEqual([]);
+  });
+});
+
 describe("the option trialRuns", () => {
   it.each([["yes"], [400], [{}], [{ timeoutMs: 0 }], [{ timeoutMs: 30_001 }], [null]])(
     "is refused as %j",
@@ -236,10 +284,43 @@ describe("the option trialRuns", () => {
     },
   );
 
-  it("is off by default", () => {
-    const plain = new RowsDriver(defineStateMachine({ commands: {}, queries: {} }));
+  it.each([
+    [undefined, [null, 30_000, null]],
+    [true, [null, null, null]],
+    [{ timeoutMs: 70 }, [70, 70, 70]],
+    [false, [undefined, undefined, undefined]],
+  ])(
+    "as %j limits a new cluster, an older one and its next version to %j",
+    async (given, limits) => {
+      const option = given === undefined ? {} : { trialRuns: given };
+      const rules = { apply: () => 0, query: () => 0, version: 2, oldestVersion: 1, ...option };
+      const fresh = await new RowsDriver(rules).guardedAt(T0).switchTo(1);
+      const older = await new RowsDriver(rules).checkedAt(T0).switchTo(1);
+      await older.guardedAt(T0).apply("a command of format 20");
+      const found = [fresh, older].map(({ inspection }) => inspection.trials?.timeoutMs);
 
-    expect(plain.inspection.trials).toBeUndefined();
+      await older.switchTo(2);
+
+      expect([...found, older.inspection.trials?.timeoutMs]).toEqual(limits);
+    },
+  );
+
+  it("does not fail a test because its machine is busy", async () => {
+    const throttled = (): void =>
+      void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 150);
+    const cluster = createTestCluster(
+      defineStateMachine({ trialRuns: { timeoutMs: 100 }, commands: { throttled }, queries: {} }),
+    );
+
+    expect(await cluster.client.throttled()).toBeNull();
+  });
+
+  it("makes a test fail if a timer never ends", async () => {
+    await started();
+    const cluster = createTestCluster(definition);
+    await cluster.client.setEndless();
+
+    await expect(cluster.advance(1)).rejects.toThrow("the timer endless/a took longer than 50 ms");
   });
 
   it("makes a test fail instead of hang", async () => {

@@ -1,4 +1,5 @@
 import { Buffer } from "node:buffer";
+import { FORMAT_VERSION_GUARDS } from "../../../../src/model/format-versions.ts";
 import {
   MemoryStateBatch,
   MemoryStateStage,
@@ -7,6 +8,7 @@ import {
 import { rowStateMachine } from "../../../../src/state-machine/rows/row-state-machine.ts";
 import type { StampedRowRules } from "../../../../src/state-machine/rows/types.ts";
 import type { RowInspection } from "../../../../src/state-machine/row-inspection.ts";
+import { stampOf } from "../../../../src/state-machine/sessions/session-envelope.ts";
 import { type Logger, SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import type { Stamp, StateMachine } from "../../../../src/state-machine/types.ts";
 
@@ -45,6 +47,12 @@ export class RowsDriver {
   /** Stamps all following commands as format version 18 does. */
   checkedAt(timeMs: number): this {
     this.stamp = { timeMs, caller: null, hasChecks: true };
+    return this;
+  }
+
+  /** Stamps all following commands as format version 20 does. */
+  guardedAt(timeMs: number, caller: string | null = null): this {
+    this.stamp = stampOf(FORMAT_VERSION_GUARDS, timeMs, caller);
     return this;
   }
 
