@@ -1,4 +1,4 @@
-/** The errors of a definition's calls over HTTP, as in docs/extending/http.md. */
+/** The errors of a definition's calls over HTTP, as in docs/extending/clients.md. */
 import { RPC_CODE, type RpcCodeName, type RpcError, rpcCodeName } from "../../grpc/rpc-error.ts";
 import { decodeError } from "../../state-machine/rows/application-error.ts";
 import { causeOf, isNoSuchCall } from "../../state-machine/rows/refusal-cause.ts";

@@ -122,7 +122,7 @@ describe.skipIf(!isPossible)(`${NAME} (needs root on Linux)`, () => {
     await tryPage("README.md", { folder, cwd: clone, isolation: OWN_PROCESSES });
   });
 
-  const ofThisFolder = ["docs/developing.md", "docs/extending/http.md", ...SAMPLE_PAGES];
+  const ofThisFolder = ["docs/developing.md", "docs/extending/clients.md", ...SAMPLE_PAGES];
 
   it.each(ofThisFolder.filter((page) => readCommands(page, "local").length > 0))(
     "%s, in this folder",
