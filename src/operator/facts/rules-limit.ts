@@ -6,9 +6,9 @@ import type { PodObservation } from "./host.ts";
  * Returns which versions of an application's rules the members may switch to. An earlier build
  * cannot start after a switch, so none is allowed while such a build may return.
  *
- * That covers a rollout until it is complete. Once the last voter has the new template, the operator
- * no longer takes it back, but the owner does if that voter fails. It also covers outdated pods,
- * such as those that are about to get the earlier template again.
+ * That covers a rollout until it is complete. Once the last voter has the new template, the
+ * operator no longer takes it back, but the owner may if that voter fails. It also covers outdated
+ * pods, such as those that are about to get the earlier template again.
  */
 export function rulesLimitOf(
   cluster: RaftCluster,

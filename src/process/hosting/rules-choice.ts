@@ -1,5 +1,9 @@
 /** Chooses the version of an application's rules, within what the cluster's owner allows. */
-import type { RulesVersions } from "../../state-machine/types.ts";
+import { describeMissing } from "../../state-machine/rows/releases.ts";
+import type { RulesVersions, VersionRange } from "../../state-machine/types.ts";
+
+/** A module that names no releases runs every earlier version. */
+export type Releases = readonly VersionRange[];
 
 export interface RulesLimit {
   /** The highest version that the cluster may switch to, or Infinity. */
@@ -9,6 +13,12 @@ export interface RulesLimit {
 }
 
 export const NO_RULES_LIMIT: RulesLimit = { version: Infinity, isHeld: false };
+
+/** Returns what a module lacks for a version, without the sentence's subject, or null. */
+export function whyNotRun(releases: Releases, version: number): string | null {
+  const isRun = releases.some(({ min, max }) => min <= version && version <= max);
+  return isRun || releases.length === 0 ? null : describeMissing(releases, version);
+}
 
 /** Returns the newest version up to `limit` that a member can switch to, or else the first one. */
 export function newestUpTo({ known, ranges }: RulesVersions, limit: number): number {

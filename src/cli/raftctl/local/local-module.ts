@@ -5,8 +5,7 @@ import type { StartedModule } from "../../../operator/local-host/local-store.ts"
 import { hashIfReadable, isRollingOutModule } from "../../../operator/local-host/module-rollout.ts";
 import { isRunning } from "../../../operator/local-host/process-identity.ts";
 import { declares, whyIndexesMayDiffer } from "../../../process/hosting/changed-indexes.ts";
-import { describeMissing } from "../../../state-machine/rows/releases.ts";
-import type { VersionRange } from "../../../state-machine/types.ts";
+import { type Releases, whyNotRun } from "../../../process/hosting/rules-choice.ts";
 import { MIB } from "../../../utils/byte-units.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import {
@@ -135,10 +134,12 @@ async function checkModule(
   const stored = (current?.indexes ?? []).map(({ declaration }) => declaration);
   const listed = (indexes: readonly string[]): string => indexes.toSorted().join(", ") || "none";
   let problem = trial.kind === "failed" ? trial.problem : null;
+  // No version is known while no member runs.
+  const missing = trial.kind === "loaded" && inForce > 0 ? whyNotRun(trial.ranges, inForce) : null;
   if (trial.kind === "loaded" && trial.version < inForce) {
     problem = `${path} has version ${trial.version} of the rules, but ${name} already uses version ${inForce}, so its version must be at least ${inForce}`;
-  } else if (trial.kind === "loaded" && lacks(trial.ranges, inForce)) {
-    problem = `${name} uses version ${inForce} of the rules, but ${path} ${describeMissing(trial.ranges, inForce)}`;
+  } else if (missing !== null) {
+    problem = `${name} uses version ${inForce} of the rules, but ${path} ${missing}`;
   } else if (trial.kind === "loaded" && trial.version === inForce) {
     problem =
       listed(trial.indexes) === listed(stored)
@@ -164,17 +165,11 @@ async function checkModule(
   };
 }
 
-/** A module without ranges runs every earlier version, and no version is known without members. */
-function lacks(ranges: readonly VersionRange[], version: number): boolean {
-  const isRun = ranges.some(({ min, max }) => min <= version && version <= max);
-  return version > 0 && ranges.length > 0 && !isRun;
-}
-
 type Trial =
   | {
       readonly kind: "loaded";
       readonly version: number;
-      readonly ranges: readonly VersionRange[];
+      readonly ranges: Releases;
       readonly indexes: readonly string[];
       readonly resolvesIndexes: boolean;
     }
@@ -202,9 +197,7 @@ function tryModule(
       } else if (error === null && verdict !== null) {
         const indexes: string[] = JSON.parse(/^its indexes are (.*)$/m.exec(out)?.[1] ?? "[]");
         const resolvesIndexes = !/^it cannot read a changed index/m.test(out);
-        const ranges: VersionRange[] = JSON.parse(
-          /^its releases are (.*)$/m.exec(out)?.[1] ?? "[]",
-        );
+        const ranges: Releases = JSON.parse(/^its releases are (.*)$/m.exec(out)?.[1] ?? "[]");
         const version = Number(verdict[1] ?? 1);
         resolve({ kind: "loaded", version, ranges, indexes, resolvesIndexes });
       } else {
