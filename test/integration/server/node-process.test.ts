@@ -187,6 +187,21 @@ describe("a node process", () => {
     expect(node.child.exitCode).toBeNull();
   });
 
+  it("serves a part of its status without a login", async () => {
+    const { node, admin, client } = await startBootstrapped();
+    await client.put("a", "1");
+
+    const shown = JSON.parse(await pageText(`http://${node.addresses.http}/status`)) as {
+      readonly diskBytes: number;
+      readonly diskLimitBytes: number;
+    };
+
+    const { nodeId, term } = await admin.status();
+    expect(shown).toMatchObject({ nodeId, term, role: raft.v1.Role.LEADER, ready: true });
+    expect(shown.diskLimitBytes).toBeGreaterThan(shown.diskBytes);
+    expect(shown).not.toHaveProperty("credentials");
+  });
+
   it("refuses calls that it does not have as UNIMPLEMENTED", async () => {
     const { client } = await startBootstrapped();
 

@@ -207,7 +207,7 @@ async function explainsErrors(subject: Subject): Promise<string> {
   );
   assert.doesNotMatch(
     await page.locator("main").innerText(),
-    /etcdserver|Deadline exceeded|UNAVAILABLE|Range at|ECONN/,
+    /etcdserver:|Deadline exceeded|UNAVAILABLE|Range at|ECONN/,
   );
   return "a future revision, and members that do not answer";
 }

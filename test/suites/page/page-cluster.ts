@@ -10,12 +10,11 @@ import { commandOf, programEnvironment } from "../../support/programs.ts";
 import { RaftctlProcess } from "../../support/raftctl-process.ts";
 import { addTenant, UserClient } from "../../support/user-client.ts";
 import { LivePage } from "./live-page.ts";
-import { RpcError } from "../../../src/grpc/rpc-error.ts";
 import type { ClientMethod } from "../../../src/grpc/unary-client.ts";
-import { call } from "../../../src/operator/admin/admin-client.ts";
+import { AdminError, call } from "../../../src/operator/admin/admin-client.ts";
 import { readToken } from "../../../src/operator/local-host/local-host.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
-import { OUTAGE_CODES } from "../../../src/etcd-client/call-failure.ts";
+import { KV } from "../../../src/gen/methods.ts";
 
 /**
  * A local cluster and its dashboard. Without a `spec`, the cluster has no manifest and therefore
@@ -50,13 +49,15 @@ export class PageCluster implements AsyncDisposable {
 
   /** Repeats the put if it is interrupted, so the key may get the same value twice. */
   async put(key: string, value: string): Promise<void> {
-    using client = await this.connect();
     await poll(`the put of ${key} is acknowledged`, async () => {
       try {
-        await client.put(key, Buffer.from(value).toString("latin1"));
+        await this.call(KV.Put, { key: Buffer.from(key), value: Buffer.from(value) });
         return true;
       } catch (error) {
-        assert.ok(error instanceof RpcError && OUTAGE_CODES.has(error.code), String(error));
+        assert.ok(
+          error instanceof AdminError && error.detail.code === "UNREACHABLE",
+          String(error),
+        );
         return false;
       }
     });

@@ -74,8 +74,9 @@ export class GrpcKeys implements KeyStore {
   async findDeletions(search: DeletionSearch, member: ChosenMember): Promise<void> {
     const link = this.#linkTo(member);
     using deadline = new CallDeadline({ timeoutMs: SEARCH_MAX_MS }, { parent: member.signal });
+    let from: number | null;
     try {
-      await watchDeletions(await link.connection, search, deadline.signal);
+      from = await watchDeletions(await link.connection, search, deadline.signal);
     } catch (error) {
       this.#drop(member.pod, link);
       if (deadline.expired) {
@@ -87,6 +88,10 @@ export class GrpcKeys implements KeyStore {
             cause: error,
           })
         : error;
+    }
+    if (from !== null) {
+      // The connection is looked up again, because another read may have closed it meanwhile.
+      await this.findDeletions({ ...search, from }, member);
     }
   }
 
@@ -134,14 +139,15 @@ export class GrpcKeys implements KeyStore {
   }
 }
 
+/** Returns null when it is done, or the revision at which to begin again after a compaction. */
 async function watchDeletions(
   connection: PinnedConnection,
   search: DeletionSearch,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<number | null> {
   const { range, from, through, found } = search;
   if (from > through) {
-    return;
+    return null;
   }
   signal.throwIfAborted();
   using watch = new GrpcChangeWatch(connection, {
@@ -157,14 +163,14 @@ async function watchDeletions(
       if (watch.compactedRevision < from) {
         throw new CliError(step.why, EXIT_CODE.failure);
       }
-      await watchDeletions(connection, { ...search, from: watch.compactedRevision + 1 }, signal);
-      return;
+      return watch.compactedRevision + 1;
     }
     ({ revision } = step);
     for (const change of revision <= through ? step.changes : []) {
       found(change.key, revision);
     }
   }
+  return null;
 }
 
 function rowOf(row: etcdserverpb.RangeResponse["kvs"][number]): KeyRow {
