@@ -28,7 +28,7 @@ const LISTED_ELSEWHERE = new Map([
   ["spec.backup.destination", "`spec.destination` in a [RaftBackup](raftbackup.md#spec)"],
   ["status.destination", "`spec.destination`"],
 ]);
-/** These records are the operator's own, so the page leaves their fields to `kubectl explain`. */
+/** Only the operator needs these records, so their fields are left to `kubectl explain`. */
 const RECORDS = new Set(
   [
     "nodeImages",

@@ -52,7 +52,7 @@ async function connectFromOutside({ context, demo, run }: Reader): Promise<void>
   check(printed.endsWith(`${GREETING.value}\n`), `a client outside got ${printed}`);
 }
 
-/** The section for an open cluster comes first, and sends its reader to the users after one block. */
+/** The section for open clusters comes first, and leads to the users after its first block. */
 function scriptForOpenCluster(page: string): string {
   const blocks = readCommands(page, "kubernetes");
   const [admit, ...enforce] = blocks.filter(({ heading }) => heading === "Secure an open cluster");
