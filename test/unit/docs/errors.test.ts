@@ -33,7 +33,8 @@ function codesOf(text: string): readonly string[] {
   return [...leadsOf(`"${text}"`), ...leadsOf(`\`${text}\``)]
     .flatMap((lead) => {
       const constant = /const ([A-Z_]+) =\s*$/.exec(lead)?.[1];
-      return constant === undefined ? [lead] : leadsOf(new RegExp(`\\b${constant}\\b`));
+      // A string with the same letters, such as the code "NOT_LEADER", is no use of the constant.
+      return constant === undefined ? [lead] : leadsOf(new RegExp(`(?<!")\\b${constant}\\b`));
     })
     .flatMap((lead) => lead.replace(FOR_OTHER_SERVICES, "").match(CODE)?.at(-1) ?? []);
 }
