@@ -1,5 +1,4 @@
 import { Registry } from "prom-client";
-import { isApplyingRecovery } from "../core/members/cluster-recovery.ts";
 import { DivergedError } from "../raft/index.ts";
 import type { IdentityAssignment, StoreIdentity } from "../storage/types.ts";
 import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
@@ -40,6 +39,7 @@ import type { Integrity } from "./integrity/integrity.ts";
 import { whyPlanAgain } from "./memory/memory-plan.ts";
 import { newClusterState } from "./identity/new-cluster.ts";
 import type { NodeProcessOptions } from "./options.ts";
+import { ClientAdmission } from "./ports/client-admission.ts";
 import type { Ports } from "./ports/ports.ts";
 import { introductionOf, type ListeningAddresses } from "./ports/listening-addresses.ts";
 import { type ProcessOutcome, failedOutcome, unansweredOutcome } from "./process-outcome.ts";
@@ -47,7 +47,6 @@ import {
   type Ending,
   isEnding,
   type ProcessState,
-  type Retirement,
   toEnding,
   toWithdrawn,
   type WithdrawalCause,
@@ -62,13 +61,17 @@ import {
   type ProcessParts,
 } from "./process-wiring.ts";
 import { type NodeCondition, Readiness, runningCondition } from "./readiness.ts";
-import { type RecoverableStorage, recoverStorage } from "./identity/recover-storage.ts";
-import { ABANDONED, checkGivingUp, whyNotRecovered } from "./identity/recovery-refusal.ts";
+import { Retirement } from "./retirement.ts";
+import type { RecoverableStorage } from "./identity/recover-storage.ts";
+import { ABANDONED } from "./identity/recovery-refusal.ts";
+import {
+  giveUpRecovery,
+  type RecoveringProcess,
+  recoverMember,
+} from "./identity/requested-recovery.ts";
 import { diskLimitOf, quotaBytesOf, spaceShortageOf, spareBytesOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 import { OwnerSettings } from "./settings/owner-settings.ts";
-
-const RECOVERY_POLL_MS = 5;
 
 /**
  * Manages the life cycle of one node, from its open store to its shutdown. `runNode` handles the
@@ -101,18 +104,14 @@ export class NodeProcess implements ProcessControl {
   readonly #readinessTimer: Disposable;
   readonly #outcome: Promise<ProcessOutcome>;
   #settle: (outcome: ProcessOutcome) => void = () => undefined;
-  #retirement: Retirement | null = null;
-  #onRetired: (retirement: Retirement) => void = () => undefined;
+  readonly retirement = new Retirement();
   #assigned: AssignedNode | null = null;
   /** True while the Raft node may apply entries. It outlasts a withdrawal by the last batch. */
   #isNodeRunning = false;
-  #recoveryTimer: Disposable | null = null;
   #state: ProcessState = { kind: "active" };
   /** The number of the client port, or null until `start` has reserved it. */
   #clientPort: number | null = null;
-  #areClientsAdmitted = false;
-  /** Settles when the most recent opening or closing of the client port is complete. */
-  #admission: Promise<void> = Promise.resolve();
+  readonly #admission: ClientAdmission;
   readonly #anonymousCalls = new AnonymousCalls();
   readonly #clients: ClientAccess;
   readonly #settings: OwnerSettings;
@@ -187,6 +186,14 @@ export class NodeProcess implements ProcessControl {
       kv: () => this.#kv(),
       metricsKey: () => this.#settings.metricsKey.key,
     });
+    this.#admission = new ClientAdmission({
+      ...dependencies,
+      ports: this.#ports,
+      canServe: () => this.#canServe(),
+      isEnding: () => isEnding(this.#state),
+      opening: () => this.#clients.warnIfOpen(this.#kv()?.auth.state.mode),
+      failed: (error) => this.#fail(error),
+    });
     this.#readinessTimer = dependencies.clock.every(
       // With the default timers, this is a multiple of the tick, which shares its wake-ups.
       Math.max(50, Math.floor(electionTimeoutMs / 5)),
@@ -208,19 +215,6 @@ export class NodeProcess implements ProcessControl {
   /** The node with its state machine, even if it is withdrawn or closed. */
   get assigned(): AssignedNode | null {
     return this.#assigned;
-  }
-
-  /** Why this member will never serve again, or null. A shutdown does not count. */
-  get retirement(): Retirement | null {
-    return this.#retirement;
-  }
-
-  /** Calls `listener` as soon as there is a `retirement`, which may be at once. */
-  whenRetired(listener: (retirement: Retirement) => void): void {
-    this.#onRetired = listener;
-    if (this.#retirement !== null) {
-      listener(this.#retirement);
-    }
   }
 
   get requiresLogin(): boolean {
@@ -407,61 +401,38 @@ export class NodeProcess implements ProcessControl {
   }
 
   async recover(request: RecoveryRequest): Promise<void> {
-    await this.#serially(async () => await this.#recoverNow(request));
+    await this.#serially(() => recoverMember(request, this.#recovering()));
   }
 
   async giveUpRecovery(request: RecoveryRequest): Promise<void> {
-    await this.#serially(async () => {
-      checkGivingUp(request, this.#storage.identity());
-      // A request to cancel a disaster recovery is refused while the process is stopping. The
-      // process may be stopping because that recovery failed halfway, after it had already changed
-      // the disk, and then it is too late to cancel.
-      if (isEnding(this.#state)) {
-        throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
-      }
-      await this.#dependencies.abandoned.giveUp(request.clusterId);
-    });
+    await this.#serially(() => giveUpRecovery(request, this.#recovering()));
   }
 
-  async #recoverNow(request: RecoveryRequest): Promise<void> {
-    const { clusterId, abandonedClusterId, storeId } = request;
-    const { crashPoint, logger } = this.#dependencies;
-    const identity = this.#storage.identity();
-    checkVolume(identity, storeId);
-    if (identity.kind === "assigned" && identity.clusterId === clusterId) {
-      return;
-    }
+  #recovering(): RecoveringProcess {
+    return {
+      ...this.#dependencies,
+      dataDir: this.#options.dataDir,
+      checkNotEnding: () => this.#checkNotEnding(),
+      facts: () => ({
+        isAbandoned: this.#isAbandoned(),
+        withdrawn: withdrawalOf(this.#state)?.sentence ?? null,
+        leaderlessMs: this.#readiness.leaderlessMs(),
+        electionTimeoutMs: this.#options.electionTicks * this.#options.tickMs,
+      }),
+      halt: async (sentence) => {
+        this.#withdraw(sentence, { isRecovering: true });
+        await this.#integrity.close();
+        await this.#assigned?.node.close();
+      },
+      fail: (error) => this.#fail(error),
+      restart: (reason) => this.#startAgain(reason),
+    };
+  }
+
+  #checkNotEnding(): void {
     if (isEnding(this.#state)) {
       throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
     }
-    const refusal = whyNotRecovered(request, this.#storage, {
-      isAbandoned: this.#isAbandoned(),
-      withdrawn: withdrawalOf(this.#state)?.sentence ?? null,
-      leaderlessMs: this.#readiness.leaderlessMs(),
-      electionTimeoutMs: this.#options.electionTicks * this.#options.tickMs,
-      givenUpClusterIds: this.#dependencies.abandoned.givenUp,
-    });
-    if (refusal !== null) {
-      throw new RpcError(RPC_CODE.FAILED_PRECONDITION, refusal);
-    }
-    this.#withdraw(`this node begins the new cluster ${clusterId}`, { isRecovering: true });
-    try {
-      await this.#integrity.close();
-      await this.#assigned?.node.close();
-      await this.#dependencies.abandoned.leave(abandonedClusterId);
-      const raise = request.raise === undefined ? null : { ...request.raise, nowMs: Date.now() };
-      const [{ dataDir }, { raised }] = [this.#options, this.#dependencies.kind];
-      await recoverStorage(this.#storage, { dataDir, clusterId, raised, raise });
-    } catch (error) {
-      this.#fail(error);
-      throw error;
-    }
-    logger.warn("this member is now the only one of a new cluster", {
-      clusterId,
-      abandonedClusterId,
-    });
-    crashPoint("before-recover-answer");
-    this.#startAgain("a new cluster begins with this member");
   }
 
   /**
@@ -599,9 +570,7 @@ export class NodeProcess implements ProcessControl {
 
   async #assignNow(request: IdentityRequest, step: Beginning): Promise<void> {
     const { crashPoint, logger } = this.#dependencies;
-    if (isEnding(this.#state)) {
-      throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
-    }
+    this.#checkNotEnding();
     if (needsIdentity(this.#storage.identity(), request)) {
       const { clusterId, nodeId } = request;
       const floor = this.#clients.foundingMode(step.authMode);
@@ -736,68 +705,28 @@ export class NodeProcess implements ProcessControl {
     this.#dependencies.logger.error("this member is withdrawn from service", { sentence });
     this.#ports.publishReadiness();
     if (cause.isRecovering !== true) {
-      this.#retire({ code: cause.isAbandoned ? "ABANDONED" : "WITHDRAWN", sentence });
+      this.retirement.note({ code: cause.isAbandoned ? "ABANDONED" : "WITHDRAWN", sentence });
     }
     void this.#followMembership();
   }
 
-  #retire(retirement: Retirement): void {
-    if (this.#retirement === null) {
-      this.#retirement = retirement;
-      this.#onRetired(retirement);
-    }
-  }
-
-  /**
-   * Opens the client port if this node is a member of its cluster and is fit to serve, and closes
-   * the port otherwise. Resolves when that is done; rejects with a ListenError, which is fatal, if
-   * another program has taken the port.
-   */
+  /** Notices a removal, and opens or closes the client port as `ClientAdmission.follow` does. */
   #followMembership(): Promise<void> {
     this.#integrity.noteMember();
-    if (this.#assigned?.node.isRemoved() === true) {
-      const { nodeId, clusterId } = this.#assigned.node.position();
-      const sentence = `node ${nodeId} was removed from cluster ${clusterId}, and its id is never used again: to join again, start with an empty folder`;
-      this.#retire({ code: "REMOVED", sentence });
-    }
-    const canServe = withdrawalOf(this.#state) === null && !this.#integrity.isUnfit;
-    const isMember =
-      canServe &&
-      this.#retirement === null &&
+    this.retirement.noteIfRemoved(this.#assigned?.node);
+    return this.#admission.follow();
+  }
+
+  #canServe(): boolean {
+    return (
+      withdrawalOf(this.#state) === null &&
+      this.retirement.cause === null &&
+      !this.#integrity.isUnfit &&
       !this.#bar.isBarred &&
       this.#assigned?.node.isMember() === true &&
       // The first snapshot makes a node a member on disk shortly before its users are loaded.
-      (this.#kv()?.appliedIndex() !== 0 || this.#storage.isStateMissing?.() === true) &&
-      !this.#waitsForRecovery();
-    if (isMember !== this.#areClientsAdmitted && !isEnding(this.#state)) {
-      this.#areClientsAdmitted = isMember;
-      this.#dependencies.logger.info(
-        isMember
-          ? "the client port opens: this node is a member of its cluster"
-          : "the client port closes: this node is no longer a member that can serve",
-      );
-      if (isMember) {
-        this.#clients.warnIfOpen(this.#kv()?.auth.state.mode);
-      }
-      this.#admission = isMember ? this.#ports.admitClients() : this.#ports.refuseClients();
-      this.#admission.catch((error: unknown) => this.#fail(error));
-    }
-    return this.#admission;
-  }
-
-  /**
-   * Returns true while clients must wait for a recovery to raise the revision. It then looks again
-   * soon, so that the client port opens as soon as the member is ready.
-   */
-  #waitsForRecovery(): boolean {
-    const isWaiting = !isEnding(this.#state) && isApplyingRecovery(this.#storage);
-    if (isWaiting && this.#recoveryTimer === null) {
-      this.#recoveryTimer = this.#dependencies.clock.after(RECOVERY_POLL_MS, () => {
-        this.#recoveryTimer = null;
-        void this.#followMembership();
-      });
-    }
-    return isWaiting;
+      (this.#kv()?.appliedIndex() !== 0 || this.#storage.isStateMissing?.() === true)
+    );
   }
 
   /**

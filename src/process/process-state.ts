@@ -24,12 +24,6 @@ export interface WithdrawalCause {
   readonly isRecovering?: true;
 }
 
-/** Why a member will never serve again, although its process goes on. */
-export interface Retirement {
-  readonly code: "REMOVED" | "ABANDONED" | "WITHDRAWN";
-  readonly sentence: string;
-}
-
 /**
  * Whether a node process may serve, and whether it is ending. The state only moves to the right:
  *

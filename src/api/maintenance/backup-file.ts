@@ -1,7 +1,13 @@
+import type { NodeStatus } from "../../node.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { yieldToIo } from "../../utils/clock.ts";
-import type { RunningNode } from "../node-access.ts";
+import type { BackupSource } from "./backup-source.ts";
 import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "./snapshot-file.ts";
+
+interface BackupParts {
+  readonly node: { status(): NodeStatus };
+  readonly backups?: BackupSource | undefined;
+}
 
 interface BackupCall {
   /** The version of this program, which is written into the file. */
@@ -17,7 +23,7 @@ interface BackupCall {
  * file has what this member has applied.
  */
 export async function* backupFile(
-  { node, backups }: Pick<RunningNode, "node" | "backups">,
+  { node, backups }: BackupParts,
   { version, requiresLogin, signal, checkWanted }: BackupCall,
 ): AsyncIterable<{ readonly blob: Uint8Array } | { readonly stateHash: number }> {
   if (backups === undefined) {

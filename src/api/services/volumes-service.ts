@@ -16,6 +16,12 @@ import { toRaftStatus } from "../status.ts";
 
 const CHANGE_MS_MAX = 5000;
 
+interface Volume {
+  readonly identity: StoreIdentity;
+  /** It is null while the node is starting. */
+  readonly book: MemberBook | null;
+}
+
 export const registration: ServiceRegistration = {
   port: "peer",
   create: createVolumesService,
@@ -70,11 +76,12 @@ export function createVolumesService({
   };
 }
 
-/** Creates the method `Describe`. `volume` returns no member list while the node is starting. */
-export function describeMethod(
-  founder: FounderPort | undefined,
-  volume: () => { readonly identity: StoreIdentity; readonly book: MemberBook | null },
-): RpcMethod {
+/** Creates `raft.v1.Volumes` for a plain node, which only describes its volume. */
+export function createDescribingService(founder: FounderPort, volume: () => Volume): RpcService {
+  return { name: VOLUMES.name, toStatus: toRaftStatus, methods: [describeMethod(founder, volume)] };
+}
+
+function describeMethod(founder: FounderPort | undefined, volume: () => Volume): RpcMethod {
   return unaryMethod(
     VOLUMES.Describe,
     async ({ knowsRestored }): Promise<raft.v1.DescribeVolumeResponse.$Properties> => {

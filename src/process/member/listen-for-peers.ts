@@ -2,9 +2,7 @@ import { Registry } from "prom-client";
 import { applySteps } from "../../api/pipeline/apply-steps.ts";
 import { requireToken } from "../../api/pipeline/authenticate.ts";
 import { createPeerService } from "../../api/services/peer-service.ts";
-import { describeMethod } from "../../api/services/volumes-service.ts";
-import { toRaftStatus } from "../../api/status.ts";
-import { VOLUMES } from "../../gen/methods.ts";
+import { createDescribingService } from "../../api/services/volumes-service.ts";
 import { CallMetrics } from "../../grpc/call-metrics.ts";
 import { GrpcFront } from "../../grpc/grpc-front.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
@@ -97,7 +95,7 @@ export async function listenForPeers(options: ListenOptions): Promise<PeerNetwor
   const volume = () => ({ identity: storage.identity(), book: storage.memberBook() });
   const services = [
     createPeerService({ access, founder }),
-    { name: VOLUMES.name, toStatus: toRaftStatus, methods: [describeMethod(founder, volume)] },
+    createDescribingService(founder, volume),
   ];
   const registry = new Registry();
   const metrics = new CallMetrics({ registry });

@@ -11,7 +11,7 @@ import { CallDeadline } from "../../utils/call-deadline.ts";
 import type { Logger } from "../../utils/logger.ts";
 import type { NodeProcess } from "../node-process.ts";
 import type { ListeningAddresses } from "../ports/listening-addresses.ts";
-import type { Retirement } from "../process-state.ts";
+import type { RetirementCause } from "../retirement.ts";
 import { createEmbeddedClient, type EmbeddedClientOptions } from "./embedded-client.ts";
 import { writeBackup } from "./member-backup.ts";
 import { MemberEndedError } from "./member-ended-error.ts";
@@ -64,7 +64,7 @@ export class Member {
     this.#closed = this.#follow();
     this.ended = new Promise((resolve, reject) => {
       this.#closed.then(resolve, reject);
-      parts.process.whenRetired((retirement) => this.#retire(retirement, reject));
+      parts.process.retirement.listen((cause) => this.#retire(cause, reject));
     });
     // This empty handler keeps the end from being an unhandled rejection. A program that does not
     // await `ended` learns of it from the logger, and from its next call to the member.
@@ -198,7 +198,8 @@ export class Member {
    */
   async leave(options: { readonly timeoutMs?: number } = {}): Promise<void> {
     const { deadlineMs } = withDeadline(options, performance.now());
-    const isOut = (): boolean => this.#hasLeft || this.#process.retirement?.code === "REMOVED";
+    const isOut = (): boolean =>
+      this.#hasLeft || this.#process.retirement.cause?.code === "REMOVED";
     this.#leavings += 1;
     try {
       if (!isOut()) {
@@ -231,13 +232,13 @@ export class Member {
   }
 
   #checkNotRetired(): void {
-    if (this.#process.retirement !== null) {
+    if (this.#process.retirement.cause !== null) {
       this.#parts.lifetime.signal.throwIfAborted();
     }
   }
 
   /** The ports stay open until `close`, so that the member's data can still be read out. */
-  #retire({ code, sentence }: Retirement, reject: (error: Error) => void): void {
+  #retire({ code, sentence }: RetirementCause, reject: (error: Error) => void): void {
     const error = new MemberEndedError(sentence, code);
     this.#parts.lifetime.abort(error);
     if (code === "REMOVED") {

@@ -81,8 +81,9 @@ export async function startMember(options: MemberOptions): Promise<Member> {
       signal: options.signal,
       logger,
     });
-    if (process.retirement !== null) {
-      throw new MemberEndedError(process.retirement.sentence, process.retirement.code);
+    const { cause } = process.retirement;
+    if (cause !== null) {
+      throw new MemberEndedError(cause.sentence, cause.code);
     }
     reportTls(process, logger);
     if (await storeWish(dataDir, voter)) {

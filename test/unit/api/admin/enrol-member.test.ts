@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
 import { changeMember, enrolMember } from "../../../../src/api/admin/enrol-member.ts";
-import { describeMethod } from "../../../../src/api/services/volumes-service.ts";
+import { createDescribingService } from "../../../../src/api/services/volumes-service.ts";
 import { raft } from "../../../../src/gen/proto.js";
 import { callUnary, FAKE_STATUS } from "../../../support/service-fakes.ts";
 
@@ -41,13 +41,9 @@ it("changes nothing for a caller that means another cluster", async () => {
 it("does not describe a restored volume to a member of 0.7.0, which would count it as empty", async () => {
   const founder = { founders: ["a:1"], clusterId: null, isRestored: true, noteDial: () => {} };
   const identity = { kind: "unassigned", storeId: "s" } as const;
-  const methods = [describeMethod(founder, () => ({ identity, book: null }))];
+  const service = createDescribingService(founder, () => ({ identity, book: null }));
 
   await expect(
-    callUnary(
-      { name: "raft.v1.Volumes", methods },
-      "Describe",
-      raft.v1.DescribeVolumeRequest.encode({}).finish(),
-    ),
+    callUnary(service, "Describe", raft.v1.DescribeVolumeRequest.encode({}).finish()),
   ).rejects.toThrow("has a restored backup");
 });
