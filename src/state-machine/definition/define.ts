@@ -68,7 +68,7 @@ export function defineStateMachine<
   readonly version?: number;
   /** The unchanged definition of the last release, which applies all commands until the switch. */
   readonly previous?: StampedRowRules | undefined;
-  /** The oldest version whose behaviour this code keeps itself, by branching on `context.version`. */
+  /** The oldest version whose behaviour this code keeps by branching on `context.version`. */
   readonly oldestVersion?: number | undefined;
   /** What one command may write: 4 MiB by default, up to 64 MiB. A change needs a new version. */
   readonly commandBytesMax?: number;

@@ -113,13 +113,13 @@ export interface RowRules {
   /** Answers a read. It must not take long, because the node does nothing else meanwhile. */
   query(request: unknown, rows: ReadableRows): unknown;
   /**
-   * The version of your state machine's behaviour; default 1. Raise it whenever a command gets a new
-   * effect. The cluster switches to it at one log entry, once every member has this code.
+   * The version of your state machine's behaviour; default 1. Raise it whenever a command gets a
+   * new effect. The cluster switches to it at one log entry, once every member has this code.
    */
   readonly version?: number;
   /**
-   * The unchanged code of the last release, which applies all commands until the switch. It may have
-   * its own `previous`.
+   * The unchanged code of the last release, which applies all commands until the switch. It may
+   * have its own `previous`.
    */
   readonly previous?: StampedRowRules | undefined;
   /**
