@@ -23,6 +23,8 @@ const ROUND_COMMANDS = 64;
  * last one, whose clients are likely to send their next, but no longer than this.
  */
 const GATHER_MS = 5;
+/** While commands overlap, every so many rounds wait all of that time, to count the clients. */
+const COUNT_EVERY_ROUNDS = 8;
 /**
  * After a long round, the next one waits for this share of its time. A heartbeat and a write each
  * take several iterations of the event loop, which must not all wait for another endless command.
@@ -67,6 +69,7 @@ export class TrialQueue implements Disposable {
   #width = 1;
   #isRunning = false;
   #expected = 1;
+  #rounds = 0;
   #gathered: Deferred<void> | null = null;
   #isClosed = false;
   #warnedAtMs = -Infinity;
@@ -133,7 +136,9 @@ export class TrialQueue implements Disposable {
         await waitAtMost(GATHER_MS, this.#gathered.promise, clock);
       }
       await yieldToIo();
-      this.#expected = this.#waiting.size + this.#next.length;
+      const size = this.#waiting.size + this.#next.length;
+      this.#rounds += 1;
+      this.#expected = size > 1 && this.#rounds % COUNT_EVERY_ROUNDS === 0 ? Infinity : size;
       const startMs = clock.now();
       this.#runRound(startMs);
       const tookMs = clock.now() - startMs;

@@ -5,6 +5,8 @@ import { TrialQueue } from "../../../../src/process/hosting/trial-queue.ts";
 import type { QueryLimits, TrialVerdict } from "../../../../src/state-machine/row-inspection.ts";
 import { SystemClock } from "../../../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { settle } from "../../../support/node-harness.ts";
 
 const REFUSED = {
   kind: "refused",
@@ -81,6 +83,42 @@ describe("the queue of trial runs", () => {
     const abandoned = { party: ANN, deadlineMs: Infinity, signal: AbortSignal.abort() };
     await expect(queue.whyNotPropose(Buffer.from("good"), abandoned)).rejects.toThrow("had ended");
     expect(tried).toEqual([]);
+  });
+
+  it("lets clients that take turns share their rounds, and rarely makes them wait", async () => {
+    const clock = new ManualClock();
+    const rounds: number[] = [];
+    const queue = new TrialQueue(
+      { electionTimeoutMs: 1000 },
+      {
+        trials: {
+          timeoutMs: null,
+          runSome: (commands) => {
+            rounds.push(commands.length);
+            return commands.map(() => ({ kind: "passed" }));
+          },
+        },
+        newCommandIn: (data) => ({ data, stamp: undefined }),
+        refused: () => undefined,
+        watch: undefined,
+        clock,
+        logger: SILENT_LOGGER,
+      },
+    );
+    // Two pairs of clients send in alternation, each as soon as its last commands have passed.
+    const isWaiting = [false, false];
+    const send = () => queue.whyNotPropose(Buffer.of(1), { party: ANN, deadlineMs: Infinity });
+    for (let step = 0; step < 80; step += 1) {
+      if (isWaiting[step % 2] === false) {
+        isWaiting[step % 2] = true;
+        void Promise.all([send(), send()]).then(() => (isWaiting[step % 2] = false));
+      }
+      await settle();
+      clock.advance(1);
+    }
+
+    expect(rounds.slice(-10)).toEqual(Array.from({ length: 10 }, () => 4));
+    expect(rounds.length).toBeGreaterThan(30);
   });
 
   it("tries nothing once its member has stopped", async () => {
