@@ -46,7 +46,7 @@ export class CallDeadline implements Disposable {
     this.#timer?.[Symbol.dispose]();
     this.#timer = this.#clock.after(timeoutMs, () => {
       this.#expired ||= !this.signal.aborted;
-      this.#controller.abort(new DOMException("the time is up", "TimeoutError"));
+      this.#controller.abort(new DOMException("the timeout has expired", "TimeoutError"));
     });
   }
 
