@@ -182,7 +182,8 @@ export class Member {
   async remove(nodeId: number, options: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#checkNotRetired();
     if (nodeId === this.self.nodeId) {
-      return await this.leave(options);
+      await this.leave(options);
+      return;
     }
     const call = withDeadline(options, performance.now());
     await this.#remove(nodeId, call.deadlineMs);

@@ -24,9 +24,9 @@ function shop(fee = 5) {
   return defineStateMachine({
     timers: [broken],
     commands: {
-      book: (guest: string, { rows }) => void rows.put("seat", guest),
-      charge: (_input: null, { rows }) => void rows.put("fee", fee),
-      remind: (_input: null, { timers, now }) => void timers.set(broken, "once", { at: now }),
+      book: (guest: string, { rows }) => rows.put("seat", guest),
+      charge: (_input: null, { rows }) => rows.put("fee", fee),
+      remind: (_input: null, { timers, now }) => timers.set(broken, "once", { at: now }),
     },
     queries: { holder: (_input: null, { rows }) => rows.get("seat") ?? null },
   });

@@ -21,7 +21,9 @@ async function start(options: Omit<raft.ListenOptions, "storage">): Promise<raft
     { ...raft.defaultNodeDependencies(), storage, stateMachine, transport },
   );
   const running = node.run();
-  onTestFinished(async () => void (await Promise.all([node.close(), running])));
+  onTestFinished(async () => {
+    await Promise.all([node.close(), running]);
+  });
   return node;
 }
 

@@ -16,7 +16,7 @@ import { createTestFolder } from "../../support/test-folder.ts";
 import { TUTORIAL } from "../../support/tutorial.ts";
 import { PATIENT_CALL } from "./patient-calls.ts";
 
-type Groups = StateMachineDefinition<{ heartbeat: (name: string) => void }, Record<never, never>>;
+type Groups = StateMachineDefinition<{ heartbeat: (name: string) => void }>;
 
 const PLACES = [0, 1, 2];
 const PACKAGES = {

@@ -91,7 +91,10 @@ export class Fleet {
       );
       for (const { problem, members, rulesVersion } of found) {
         assert.equal(problem, null);
-        assert.deepEqual(members.map((one) => one.isVoter && one.address).toSorted(), voters);
+        assert.deepEqual(
+          members.map((one) => (one.isVoter ? one.address : "a learner")).toSorted(),
+          voters,
+        );
         assert.equal(rulesVersion, maxRulesVersion, "the version in force");
       }
       assert(this.acknowledged.size > before + voters.length, "writes are acknowledged");

@@ -68,13 +68,14 @@ const calls = {
 };
 
 let isWriting = true;
-process.on("message", async ({ id, name, input }) => {
+async function answer({ id, name, input }) {
   try {
     await tell({ kind: "result", id, result: await calls[name](input) });
   } catch (error) {
     await tell({ kind: "failure", id, text: describe(error) });
   }
-});
+}
+process.on("message", (message) => void answer(message));
 await tell({ kind: "started" });
 
 for (;;) {
