@@ -7,6 +7,7 @@ import type {
   Term,
 } from "../../raft/index.ts";
 import type { StateMachine, StateStage } from "../../state-machine/types.ts";
+import { StateMachineError } from "../../state-machine/errors.ts";
 import type { MemberBook, StagedSnapshot, StagedState, Storage } from "../../storage/types.ts";
 import { endChunks } from "../../transport/chunks.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotTransfer } from "../../transport/types.ts";
@@ -76,7 +77,8 @@ export interface IncomingSnapshotsDependencies {
  *         |--cut, bad, replaced-->x         |--replaced-->x              '--ignored-->x
  *
  * Only one is received at a time; a newer one replaces it. x: the staged data is discarded, and
- * nothing else has changed. Only a failed write stops the node, as everywhere in the store.
+ * nothing else has changed. The node stops only after a failed write, as everywhere in the store,
+ * or if its state machine lacks the code for the snapshot, because no later one would fit either.
  */
 export class IncomingSnapshots {
   readonly #dependencies: IncomingSnapshotsDependencies;
@@ -84,6 +86,7 @@ export class IncomingSnapshots {
   #arrived: Arrived | null = null;
   #offered: Arrived | null = null;
   #isClosed = false;
+  #unreadable: StateMachineError | null = null;
 
   constructor(dependencies: IncomingSnapshotsDependencies) {
     this.#dependencies = dependencies;
@@ -147,8 +150,13 @@ export class IncomingSnapshots {
    * Returns the Raft message of a snapshot that has been fully received, to be passed to the Raft
    * algorithm, or null if there is none. Once the algorithm's next output has been processed, call
    * `settle`, which discards the snapshot if it was not accepted.
+   *
+   * @throws StateMachineError NEWER_FORMAT if the state machine could not read a snapshot.
    */
   offer(): SnapshotMessage | null {
+    if (this.#unreadable !== null) {
+      throw this.#unreadable;
+    }
     assert(this.#offered === null, "one snapshot is offered at a time");
     this.#offered = this.#arrived;
     this.#arrived = null;
@@ -267,6 +275,10 @@ export class IncomingSnapshots {
       arrived();
     } catch (err) {
       logger.warn("a snapshot did not arrive", { ...facts, ...progress, err });
+      if (err instanceof StateMachineError && err.code === "NEWER_FORMAT") {
+        this.#unreadable = err;
+        arrived();
+      }
       throw err;
     } finally {
       this.#end(chunks);

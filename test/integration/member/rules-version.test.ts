@@ -86,3 +86,16 @@ describe("a command of new rules", () => {
     expect(await forgets()).toBe(true);
   });
 });
+
+it("ends a member that joins without the code in force, and says what it lacks", async () => {
+  for (const at of [0, 1, 2]) {
+    await restart(at, SECOND);
+  }
+  await eventually(async () => expect(await forgets()).toBe(true));
+  peers = [...peers, await freeAddress()];
+
+  const joiner = await start(3, FIRST);
+
+  await expect(joiner.ended).rejects.toThrow(/uses version 2 .* knows up to 1/);
+  expect(await forgets()).toBe(true);
+});
