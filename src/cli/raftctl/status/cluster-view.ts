@@ -81,6 +81,10 @@ export function viewOfAnswers(
   const known = { leader, book: leader ?? newestBook(answers) };
   const asked = membersOf(answers.map((answer) => askedMember(answer, known)));
   const shown = new Set(asked.map(({ nodeId }) => nodeId));
+  // A silent address from `--admin-endpoint` may belong to any of the remaining members.
+  const isPartial = answers.every(
+    ({ endpoint, status }) => endpoint.peerAddress === null && status !== null,
+  );
   const notAsked = (known.book?.members ?? [])
     .filter(({ nodeId }) => !shown.has(String(nodeId)))
     .map(
@@ -92,7 +96,9 @@ export function viewOfAnswers(
         ...UNREPORTED,
         lag: lagOf(leader, member.nodeId),
         ready: false,
-        problem: "no node at this address",
+        ...(isPartial
+          ? { isUnasked: true, problem: "not asked: add its admin address to --admin-endpoint" }
+          : { problem: "no node at this address" }),
       }),
     );
   return {

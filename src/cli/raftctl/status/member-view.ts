@@ -37,6 +37,8 @@ export interface MemberView {
   readonly integrity?: IntegrityView;
   /** What the member reports about its custom state machine. Absent if it reports none. */
   readonly machine?: NodeMachine;
+  /** True if the user has not given this member's address, so that nothing is known about it. */
+  readonly isUnasked?: true;
 }
 
 export interface VolumeUse {
@@ -121,12 +123,19 @@ export function hasAnswered({ commit }: MemberView): boolean {
 export function votersOf(members: readonly MemberView[]): {
   readonly voters: readonly MemberView[];
   readonly ready: number;
+  readonly unasked: number;
   readonly count: string;
 } {
   const voters = members.filter(({ role }) => role === "Leader" || role === "Voter");
   const ready = voters.filter((voter) => voter.ready).length;
   const count = `${ready} of ${voters.length} voter${voters.length === 1 ? "" : "s"} ready`;
-  return { voters, ready, count };
+  const unasked = voters.filter((voter) => voter.isUnasked).length;
+  return {
+    voters,
+    ready,
+    unasked,
+    count: unasked === 0 ? count : `${count}, ${unasked} not asked`,
+  };
 }
 
 /** If several members believe that they lead, the one with the highest term counts. */

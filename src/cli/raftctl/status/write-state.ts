@@ -26,7 +26,7 @@ export function writeStateOf(view: {
 }): WriteState {
   const { members, closedAs } = view;
   const leader = members.find(({ role }) => role === "Leader");
-  const { voters, ready, count } = votersOf(members);
+  const { voters, ready, unasked, count } = votersOf(members);
   if (voters.length === 0 || !members.some(hasAnswered)) {
     // The way to the members may be at fault, and the operator's record may be old.
     const recorded = leader && `; the operator last recorded that ${leader.pod} leads`;
@@ -34,7 +34,7 @@ export function writeStateOf(view: {
     return { kind: "unknown", why: `${why}${recorded ?? ""}` };
   }
   const majority = Math.floor(voters.length / 2) + 1;
-  if (leader === undefined && ready < majority) {
+  if (leader === undefined && ready + unasked < majority) {
     const silent = voters.filter((voter) => !hasAnswered(voter)).map(({ pod }) => pod);
     return {
       kind: "noMajority",

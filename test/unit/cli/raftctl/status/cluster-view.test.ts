@@ -89,6 +89,21 @@ describe("one picture of what the nodes say", () => {
     expect(headline(seen)).toBe("demo: 1 of 2 voters ready, demo-0 leads in term 2");
   });
 
+  it("passes no verdict on the majority if the user has named only one member", () => {
+    const named = (one: NodeAnswer): NodeAnswer => ({
+      ...one,
+      endpoint: { ...one.endpoint, peerAddress: null },
+    });
+    const [follower, silent] = [named(assigned(2)), named(answer(1, null))];
+
+    expect(headline(viewOfAnswers("demo", [follower], null))).toBe(
+      "demo: 1 of 3 voters ready, 2 not asked, no leader known",
+    );
+    expect(headline(viewOfAnswers("demo", [follower, silent, silent], null))).toContain(
+      "writes fail without a majority",
+    );
+  });
+
   it("does not count what a member applied as missing, though a new leader has not heard of it", () => {
     const seen = viewOfAnswers("demo", [LEADER, assigned(2, { appliedIndex: 98 })], null);
 
