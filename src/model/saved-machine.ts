@@ -81,9 +81,9 @@ export function whyNotContinued(
     return null;
   }
   if (saved.rulesVersion === present.rulesVersion && saved.indexes !== present.indexes) {
-    return `${backup}, but ${nameOf(present)} has other indexes at that version: use the earlier module, or raise the version`;
+    return `${backup}, and the present module has other indexes at that version: use the earlier module, or raise the version`;
   }
   return saved.rulesVersion > present.rulesVersion
-    ? `${backup}, but ${nameOf(present)} knows only the rules up to version ${present.rulesVersion}`
+    ? `${backup}, and the present module knows only the rules up to version ${present.rulesVersion}`
     : null;
 }

@@ -221,6 +221,7 @@ export class MemberExchange {
       logger.error("this member's writes differ from those of another member", {
         peer: nodeId,
         ...difference,
+        advice: 'follow "Writes that differ" in docs/operating/damage.md',
       });
     } else if (difference === null && peer.loggedIndex !== null) {
       logger.info("this member's writes equal those of the other member again", { peer: nodeId });
