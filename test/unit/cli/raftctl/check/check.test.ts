@@ -188,7 +188,7 @@ describe("check", () => {
 
 describe("check is incomplete, although the comparison found all hashes equal, if a member", () => {
   it.each<[string, (member: ScriptedMember) => unknown, string]>([
-    ["is down", (member) => (member.isAway = true), "gone"],
+    ["is down", (member) => (member.isAway = true), "the connection to m2 broke"],
     ["is too old", (member) => (member.status = { integrity: null }), "its release is too old"],
     [
       "gets another volume during its scrub",
