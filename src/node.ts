@@ -28,6 +28,7 @@ import type { SnapshotTransfer, TransportReceiver } from "./transport/types.ts";
 import { assert } from "./utils/assert.ts";
 import { yieldToIo } from "./utils/clock.ts";
 import { toError } from "./utils/thrown.ts";
+import { pause } from "./utils/pause.ts";
 
 /** The default timeout of `addPeer(nodeId, address)`, which includes sending a snapshot. */
 const ADD_PEER_TIMEOUT_MS = 300_000;
@@ -620,9 +621,7 @@ export class RaftNode {
       }
       this.#parts.formats.checkAllowed(version);
       if (this.#isBeginningFormat || !(await this.#beginFormat(version, options))) {
-        await new Promise<void>((resolve) => {
-          this.#dependencies.clock.after(this.#options.tickMs, resolve);
-        });
+        await pause(this.#options.tickMs, null, this.#dependencies.clock);
       }
     }
   }

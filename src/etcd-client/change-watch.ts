@@ -39,7 +39,7 @@ interface WatchOptions {
   /** Whether the server may divide a revision into several responses, which is the default. */
   readonly isFragmented?: boolean;
   readonly progressIntervalMs?: number;
-  /** Leaves out all puts. */
+  /** If this is true, the watch reports only deletions, and leaves out all puts. */
   readonly isOnlyDeletions?: boolean;
   /** Whether the watch ends when its member has no leader, which is the default. */
   readonly needsLeader?: boolean;

@@ -6,8 +6,6 @@ import type { ExchangeAnswer, ExchangePeers, WriteDigest } from "./machine-port.
 
 const CALL_MS = 5000;
 
-export type RemoteExchangeDependencies = MemberChannelsDependencies;
-
 /** Asks other members for their clocks and digests. */
 export class RemoteExchange extends MemberChannels implements ExchangePeers {
   readonly #clusterId: string;

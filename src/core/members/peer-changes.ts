@@ -3,6 +3,7 @@ import type { MemberAddress, MemberBook } from "../../storage/types.ts";
 import type { PeerIdentity, Transport } from "../../transport/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { errorText } from "../../utils/thrown.ts";
+import { pause } from "../../utils/pause.ts";
 import { RaftError } from "../errors.ts";
 import type { MembershipCall, RequestOptions } from "../requests/node-requests.ts";
 import type { MembershipRequest } from "./membership.ts";
@@ -127,9 +128,7 @@ export class PeerChanges {
   /** Pauses, and returns whether the caller still waits long enough for another attempt. */
   async #mayRetry({ deadlineMs, signal }: RequestOptions): Promise<boolean> {
     const { clock } = this.#dependencies;
-    await new Promise<void>((resolve) => {
-      clock.after(this.#retryMs, resolve);
-    });
+    await pause(this.#retryMs, null, clock);
     return signal?.aborted !== true && clock.now() < deadlineMs;
   }
 }

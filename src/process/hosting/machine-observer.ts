@@ -6,7 +6,7 @@ import type {
   RowPage,
   RowPageRequest,
 } from "../../api/integrity/machine-port.ts";
-import type { RemoteExchangeDependencies } from "../../api/integrity/remote-exchange.ts";
+import type { MemberChannelsDependencies } from "../../api/member-channel.ts";
 import type { LogIndex, NodeId } from "../../raft/types.ts";
 import type { RowInspection } from "../../state-machine/row-inspection.ts";
 import type { RulesVersions, StateMachine } from "../../state-machine/types.ts";
@@ -26,7 +26,7 @@ interface Identity {
 
 type Code = Pick<MachineStatus, "codeHash" | "isEmbedded" | "timeZone" | "locale">;
 
-interface ObserverDependencies extends RemoteExchangeDependencies {
+interface ObserverDependencies extends MemberChannelsDependencies {
   readonly stateMachine: Pick<StateMachine, "appliedIndex">;
   readonly rows: RowInspection | null;
   readonly rulesVersions: RulesVersions | null;

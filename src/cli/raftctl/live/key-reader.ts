@@ -29,7 +29,7 @@ export class KeyReader {
     this.#members = dependencies.members;
   }
 
-  /** @throws CliError, HostError */
+  /** @throws CliError or HostError if the keys cannot be read. */
   async tryRange(request: Request): Promise<KeyRows & { readonly isOutdated: boolean }> {
     return await this.#members.ask(async (member) => {
       const serializable = !this.#members.hasLeader;

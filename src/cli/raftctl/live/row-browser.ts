@@ -24,7 +24,7 @@ export class RowBrowser {
     this.#context = context;
   }
 
-  /** @throws CliError, HostError */
+  /** @throws CliError or HostError if the rows cannot be read. */
   async read(
     request: { readonly prefix: string; readonly start: string; readonly limit: number },
     { pod, signal }: ChosenMember,
