@@ -165,7 +165,7 @@ export async function runInPod(
     readonly secretName?: string;
   },
 ): Promise<string> {
-  const { namespace, name, image, command, mayFail = false, timeoutMs = 60_000 } = program;
+  const { namespace, name, image, command, mayFail = false, timeoutMs = WAIT_MAX_MS } = program;
   const { secretName } = program;
   const pod = `${name}-${crypto.randomUUID().slice(0, 8)}`;
   const where = { namespace, name: pod };

@@ -3,7 +3,8 @@ import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
 import { type CommandResult, mustRun, runCommand } from "./command.ts";
 import { poll } from "../../support/poll.ts";
 
-const POLL_MS = 300;
+/** Each poll starts a kubectl, which takes its CPU time from the pods that are waited for. */
+const POLL_MS = 1000;
 
 /** The fields of any object that the scenarios read. */
 export interface KubernetesObject {
