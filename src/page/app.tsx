@@ -41,7 +41,7 @@ export function App(): JSX.Element {
                 This is the state of {timeText(unixMs)} UTC, because {trouble}.
               </p>
             )}
-            <Cluster state={state} seen={seen} />
+            <Cluster key={state.clusterId} state={state} seen={seen} />
           </>
         )}
       </main>
@@ -66,7 +66,11 @@ function Cluster({ state, seen }: { readonly state: LiveState; readonly seen: Se
         )}
       </StateSection>
       <div class="beside">
-        <OperatorSection operator={state.operator} seen={seen} />
+        <OperatorSection
+          operator={state.operator}
+          areAllReady={members.every(({ ready }) => ready)}
+          seen={seen}
+        />
         <ChangeList changes={state.changes} seen={seen} />
       </div>
       {machine === null ? (

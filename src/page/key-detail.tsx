@@ -6,7 +6,7 @@ import { questionOf } from "./ask.ts";
 import { Detail, ValueText } from "./browser-parts.tsx";
 import { Freshness } from "./freshness.tsx";
 import { formatJson } from "./json-text.ts";
-import { HistoryPage } from "./key-history.tsx";
+import { HistoryList } from "./key-history.tsx";
 import { useAnswer } from "./use-answer.ts";
 import type { Navigation } from "./use-place.ts";
 
@@ -43,9 +43,8 @@ export function KeyDetail({
         </p>
       )}
       <h4>History</h4>
-      <HistoryPage
+      <HistoryList
         id={id}
-        revision={null}
         shown={view?.kind === "found" ? view.modRevision : null}
         show={(at) => go({ at: String(at) })}
       />

@@ -5,19 +5,39 @@ import { questionOf } from "./ask.ts";
 import { Freshness } from "./freshness.tsx";
 import { useAnswer } from "./use-answer.ts";
 
-/** Lists one page of a key's versions and deletions, and on request the earlier pages below it. */
-export function HistoryPage(page: {
+interface HistoryProps {
   readonly id: string;
-  /** The revision at which the page begins, or null for the latest. */
-  readonly revision: string | null;
   /** The revision at which the displayed value was written, or null if none is displayed. */
   readonly shown: number | null;
   readonly show: (revision: number) => void;
-}): JSX.Element {
-  const { id, revision, shown, show } = page;
-  const [wantsMore, setWantsMore] = useState(false);
+}
+
+/**
+ * Lists a key's versions and deletions. The pages that the user has asked for begin at fixed
+ * revisions, so that they stay open while the key is written.
+ */
+export function HistoryList(history: HistoryProps): JSX.Element {
+  const [starts, setStarts] = useState<readonly number[]>([]);
+  const open = (added: readonly number[]): void =>
+    setStarts([...new Set([...starts, ...added])].toSorted((left, right) => right - left));
+  return <HistoryPage {...history} revision={null} earlier={starts} open={open} />;
+}
+
+function HistoryPage(
+  page: HistoryProps & {
+    /** The revision at which the page begins, or null for the latest. */
+    readonly revision: string | null;
+    /** The revisions at which the pages below this one begin, newest first. */
+    readonly earlier: readonly number[];
+    readonly open: (starts: readonly number[]) => void;
+  },
+): JSX.Element {
+  const { id, revision, shown, show, open } = page;
   const answer = useAnswer<KeyHistory>(questionOf("history", { key: id, revision }));
-  const { entries = [], before } = answer.value ?? {};
+  const { entries: all = [], before } = answer.value ?? {};
+  const [next = 0, ...earlier] = before?.kind === "more" ? page.earlier : [];
+  const entries = all.filter((entry) => entry.revision > next);
+  const latest = revision === null ? all.slice(0, 1).map((entry) => entry.revision) : [];
   return (
     <>
       <Freshness answer={answer} what="history" />
@@ -52,14 +72,12 @@ export function HistoryPage(page: {
       {before?.kind === "problem" && (
         <p class="aside">Deleted versions cannot be listed: {before.sentence}.</p>
       )}
-      {before?.kind === "more" &&
-        (wantsMore ? (
-          <HistoryPage {...page} revision={String(before.revision)} />
-        ) : (
-          <button type="button" onClick={() => setWantsMore(true)}>
-            Earlier versions
-          </button>
-        ))}
+      {before?.kind === "more" && before.revision > next && (
+        <button type="button" onClick={() => open([...latest, before.revision])}>
+          Earlier versions
+        </button>
+      )}
+      {next > 0 && <HistoryPage {...page} key={next} revision={String(next)} earlier={earlier} />}
     </>
   );
 }

@@ -94,7 +94,7 @@ function MemberRow({
       <td>{volume === null ? "–" : <Volume volume={volume} />}</td>
       <td class="number wide">{term ?? "–"}</td>
       <td class="number wide">{numberOrDash(commit)}</td>
-      <td class="number wide">{numberOrDash(applied)}</td>
+      <td class="number wide">{commit === null ? "–" : numberOrDash(applied)}</td>
       <td class="number wide">
         {lastScrub ? momentText(Date.parse(lastScrub.finishedAt), nowMs) : "–"}
       </td>

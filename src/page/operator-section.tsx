@@ -11,9 +11,12 @@ import { type Seen, StateSection } from "./freshness.tsx";
  */
 export function OperatorSection({
   operator,
+  areAllReady,
   seen,
 }: {
   readonly operator: OperatorState;
+  /** What the members say themselves, which may be newer than the operator's report. */
+  readonly areAllReady: boolean;
   readonly seen: Seen;
 }): JSX.Element {
   const { conditions } = operator;
@@ -23,7 +26,7 @@ export function OperatorSection({
         <p class="aside">No operator reports on this cluster now.</p>
       ) : (
         <>
-          <Summary operator={operator} nowMs={seen.unixMs} />
+          <Summary operator={operator} areAllReady={areAllReady} nowMs={seen.unixMs} />
           <details>
             <summary>All conditions</summary>
             <Conditions conditions={conditions} nowMs={seen.unixMs} />
@@ -37,9 +40,11 @@ export function OperatorSection({
 /** Lists the problems first. Conditions that have the same message share an item. */
 function Summary({
   operator: { doing, conditions },
+  areAllReady,
   nowMs,
 }: {
   readonly operator: OperatorState;
+  readonly areAllReady: boolean;
   readonly nowMs: number;
 }): JSX.Element {
   const concerns = ["problem", "notice"].flatMap((kind) =>
@@ -72,8 +77,12 @@ function Summary({
       )}
       {doing === "" && firsts.length === 0 && (
         <li>
-          <Sign kind="good" />
-          <span>Nothing to do: the cluster runs as specified.</span>
+          <Sign kind={areAllReady ? "good" : "waiting"} />
+          <span>
+            {areAllReady
+              ? "Nothing to do: the cluster runs as specified."
+              : "A member is not ready, and the operator has not reported that yet."}
+          </span>
         </li>
       )}
     </ul>

@@ -36,6 +36,7 @@ function RowTable({ navigation }: { readonly navigation: Navigation }): JSX.Elem
       {list !== null && (
         <p class="aside" role="status">
           {amountText(list.rows.length, "row", list.next !== null)} on {list.member}
+          {list.isOutdated && ": without a leader this may be outdated"}
         </p>
       )}
       {list !== null && list.rows.length > 0 && (
@@ -77,6 +78,9 @@ function RowDetail({
   return (
     <Detail navigation={navigation} name={nameOf(id)} isLoaded={(list ?? trouble) !== null}>
       <Freshness answer={answer} what="row" />
+      {list?.isOutdated === true && (
+        <p class="aside">Without a leader, this value may be outdated.</p>
+      )}
       {list !== null && row === undefined && <p class="aside">This row does not exist.</p>}
       {row !== undefined && <ValueText text={formatJson(row.value) ?? row.value} />}
       {row?.isCut === true && (

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Page } from "playwright-core";
 import { SPACES } from "../../../src/gen/methods.ts";
@@ -177,6 +178,33 @@ async function opensWithoutOldState(subject: Subject): Promise<string> {
   return "it never says that writes work";
 }
 
+async function forgetsValuesAtRestore(subject: Subject): Promise<string> {
+  await using other = await PageCluster.start("other", ["--replicas=1"]);
+  await using cluster = await PageCluster.start("restored", ["--replicas=1"]);
+  // Both values are written at the same revision.
+  await other.put("color", "blue");
+  await cluster.put("color", "red");
+  const file = join(other.raftctl.root, "blue.snapshot");
+  await other.raftctl.succeed("snapshot", "save", file);
+  const { page } = await openWatched(subject.browser, await cluster.openPage(), WIDE);
+  await chooseKey(page, "color");
+  await untilValue(page, "red");
+  await cluster.raftctl.succeed("restore", "restored", "--from", file, "--yes");
+  await untilValue(page, "blue");
+  return "although both were written at the same revision";
+}
+
+async function doubtsSilentOperator(subject: Subject): Promise<string> {
+  const { page } = await openHealthy(subject);
+  const operator = sectionOf(page, "Operator");
+  await operator.getByText("Nothing to do").waitFor();
+  using _operator = await subject.cluster.freezeOperator();
+  await using _frozen = await subject.cluster.freeze(["page-2"]);
+  await operator.getByText("the operator has not reported that yet").waitFor();
+  assert.equal(await operator.locator(".sign.good").count(), 0);
+  return "it does not say that all is well beside a member that is away";
+}
+
 /** Returns the connections and bytes that wait for the process behind a port. */
 async function waitingAt(port: number): Promise<number> {
   const sockets = (await readFile("/proc/net/tcp", "utf8")).trim().split("\n").slice(1);
@@ -240,6 +268,8 @@ export const BAD_MOMENTS: readonly Claim[] = [
   ["the operator's problems look like problems", showsProblemsOfOperator],
   ["every view shows when it is outdated", marksOutdatedViews],
   ["a new tab shows no old state", opensWithoutOldState],
+  ["a restore replaces the value that is shown", forgetsValuesAtRestore],
+  ["a frozen operator is not believed", doubtsSilentOperator],
   ["a frozen member does not delay keys", readsBesideFrozenMember],
   ["ten tabs work", servesManyTabs],
 ];

@@ -53,6 +53,11 @@ export async function showsRows(subject: Subject): Promise<string> {
     await page.getByText("49 rows on").waitFor();
     await buttonOf(page, "Previous rows").click();
     await buttonOf(page, "topic/100").waitFor();
+    {
+      await using _frozen = await cluster.freeze(["custom-0", "custom-1"]);
+      await page.getByText("on custom-2: without a leader this may be outdated").waitFor();
+    }
+    await cluster.untilReady();
     await cluster.raftctl.succeed("propose", '"odd"');
     await page.getByRole("alert").getByText("have written different rows").waitFor();
     await page

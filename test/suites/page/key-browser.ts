@@ -56,6 +56,17 @@ async function showsAllVersions(subject: Subject): Promise<string> {
     return (await listed.allInnerTexts()).join() === wanted.join();
   });
   await subject.shoot(page, "history");
+
+  // More than a page of new versions leaves a gap, and closes none of the earlier pages.
+  for (let number = 0; number < 25; number += 1) {
+    wanted.unshift(`Revision ${await put(client, "key", `later ${number}`)}`);
+  }
+  await page.getByRole("button", { name: wanted[0]!, exact: true }).waitFor();
+  await buttonOf(page, `Revision ${oldest}`).waitFor();
+  await buttonOf(page, "Earlier versions").click();
+  await poll("the gap is filled", async () => {
+    return (await listed.allInnerTexts()).join() === wanted.join();
+  });
   return `${wanted.length} versions, across a compaction and a deletion`;
 }
 

@@ -107,6 +107,13 @@ export class PageCluster implements AsyncDisposable {
     return { [Symbol.asyncDispose]: () => this.signal(members, "SIGCONT") };
   }
 
+  /** Stops the process that supervises the members until the result is disposed. */
+  async freezeOperator(): Promise<Disposable> {
+    const pid = (await this.raftctl.cluster(this.#name))!.runBy!;
+    process.kill(pid, "SIGSTOP");
+    return { [Symbol.dispose]: () => void process.kill(pid, "SIGCONT") };
+  }
+
   async untilReady(): Promise<void> {
     await poll("all members are ready", async () => (await this.raftctl.run("status")).code === 0);
   }

@@ -81,6 +81,8 @@ export interface KeyHistory {
 export interface RowList {
   /** The member that the rows were read from. */
   readonly member: string;
+  /** True if the cluster has no leader, so that the member may be behind. */
+  readonly isOutdated: boolean;
   readonly rows: readonly {
     readonly key: string;
     /** The value as JSON. It is incomplete if `isCut` is true. */

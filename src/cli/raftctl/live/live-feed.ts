@@ -21,6 +21,7 @@ export class LiveFeed {
   #committed: { readonly index: number; readonly unixMs: number } | null = null;
   /** It is kept while no member answers, so that the page does not turn into a key browser. */
   #machine: LiveMachine | null = null;
+  #clusterId: string | null = null;
 
   constructor(dependencies: {
     readonly source: LiveSource;
@@ -44,6 +45,10 @@ export class LiveFeed {
     const commits = view.members.flatMap(({ commit }) => (commit === null ? [] : [commit]));
     this.#addRate(commits.length === 0 ? null : Math.max(...commits), unixMs);
     const { writes, nextStep, warnings, findings } = assess(this.#asker, view);
+    if (view.clusterId !== undefined && view.clusterId !== this.#clusterId) {
+      this.#clusterId = view.clusterId;
+      this.#machine = null;
+    }
     const machine = machineView(view);
     const calls = this.#calls.add(view.members, unixMs);
     if (machine !== null) {
@@ -53,6 +58,7 @@ export class LiveFeed {
     }
     return {
       cluster: view.name,
+      clusterId: this.#clusterId,
       place: this.#source.place,
       writes,
       nextStep,

@@ -20,6 +20,8 @@ export interface LiveMember extends MemberView {
  */
 export interface LiveState {
   readonly cluster: string;
+  /** The last id that the cluster was known to have. What was read under another one is void. */
+  readonly clusterId: string | null;
   /**
    * A description of where the cluster runs, such as its Kubernetes namespace or its local folder,
    * so that users can tell several clusters apart.

@@ -43,6 +43,7 @@ export function createQuestions(
   const keys = new KeyReader({ store: source.keys, members });
   const rows = new RowBrowser(context);
   const usage = new UsageReader(context);
+  let clusterId: string | null = null;
 
   const route = <T>(
     read: (asked: Asked, previous: T | null) => Promise<T>,
@@ -50,7 +51,8 @@ export function createQuestions(
   ): ((asked: Asked) => Promise<Reply<T>>) => {
     const reads = new SharedReads<T>(shared);
     return (asked) => {
-      const id = JSON.stringify([...asked.query].filter(([name]) => name !== "first"));
+      // After a restore, the same revision may stand for another value, so no result is reused.
+      const id = JSON.stringify([clusterId, [...asked.query].filter(([name]) => name !== "first")]);
       const isFirst = asked.query.has("first");
       return reads.ask(id, { everyMs, isFirst, read: (previous) => read(asked, previous) });
     };
@@ -64,12 +66,17 @@ export function createQuestions(
   const deletionsOfKey = deletionsIn(({ key }) => ({ key }));
   const deletionsOfPrefix = deletionsIn(({ prefix }) => prefixRange(Buffer.from(prefix)));
 
+  const states = new SharedReads<LiveState>(shared);
+  const readState = async (): Promise<LiveState> => {
+    const state = await feed.read(signal);
+    members.update(state.members);
+    ({ clusterId } = state);
+    return state;
+  };
+
   const routes: Readonly<Record<string, Route>> = {
-    state: route<LiveState>(async () => {
-      const state = await feed.read(signal);
-      members.update(state.members);
-      return state;
-    }),
+    state: ({ query }) =>
+      states.ask("", { everyMs: source.intervalMs, isFirst: query.has("first"), read: readState }),
     usage: route<UsagePage>(async () => {
       const view = await usage.read({ seconds: USAGE_SECONDS, tenant: "", sort: null, signal });
       return { tables: usageTables(view, USAGE_ROWS), problems: view.problems };
@@ -92,7 +99,10 @@ export function createQuestions(
     rows: route<RowList>(({ query, prefix }) => {
       const limit = query.has("one") ? 1 : PAGE_ROWS;
       const request = { prefix, start: query.get("start") ?? "", limit };
-      return members.ask((member) => rows.read(request, member));
+      return members.ask(async (member) => ({
+        isOutdated: !members.hasLeader,
+        ...(await rows.read(request, member)),
+      }));
     }),
   };
   return async (path, query) => {

@@ -28,7 +28,7 @@ export class RowBrowser {
   async read(
     request: { readonly prefix: string; readonly start: string; readonly limit: number },
     { pod, signal }: ChosenMember,
-  ): Promise<RowList> {
+  ): Promise<Omit<RowList, "isOutdated">> {
     const endpoint = (await this.#endpoints()).find(({ name }) => name === pod);
     if (endpoint === undefined) {
       this.#hasFailed = true;

@@ -41,6 +41,8 @@ export interface ClusterView {
    * rotation of credentials. It is empty if there is none of these.
    */
   readonly doing: string;
+  /** A restore gives the cluster a new id. It is absent if it is unknown. */
+  readonly clusterId?: string | undefined;
   /** Why a mirror has closed the whole cluster. Absent if the cluster is open. */
   readonly closedAs?: ClosedAs | undefined;
   /** How clients connect to the cluster. Absent if that is unknown. */
@@ -106,6 +108,7 @@ export function viewOfAnswers(
     source: "nodes",
     members: [...asked, ...notAsked],
     doing: resource === null ? "" : doingOf(resource, [...asked, ...notAsked]),
+    clusterId: known.book?.clusterId,
     closedAs: known.book?.closedAs,
   };
 }
@@ -166,6 +169,7 @@ export function viewOfResource(resource: RaftCluster, nowMs: number): ClusterVie
     source: "resource",
     members: [...members, ...joiningOf(resource)],
     doing: outdatedSince(resource, nowMs) ?? doingOf(resource, members),
+    clusterId: status?.clusterID,
     closedAs: closedAs(resource) ?? undefined,
   };
 }

@@ -45,7 +45,8 @@ export function withAnswers(
         : { ...recorded, ready: judged.shortfall === undefined };
     return { listed, answer: answerOf(answer, listed, leader) };
   });
-  return { ...view, members: membersOf(asked), closedAs: (leader ?? view).closedAs };
+  const { clusterId, closedAs } = leader ?? view;
+  return { ...view, members: membersOf(asked), clusterId, closedAs };
 }
 
 /**

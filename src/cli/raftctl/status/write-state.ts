@@ -34,7 +34,9 @@ export function writeStateOf(view: {
     return { kind: "unknown", why: `${why}${recorded ?? ""}` };
   }
   const majority = Math.floor(voters.length / 2) + 1;
-  if (leader === undefined && ready + unasked < majority) {
+  // A follower is ready only while it reaches a leader, even one that we cannot reach.
+  const isLed = leader !== undefined || voters.some((voter) => voter.ready && hasAnswered(voter));
+  if (!isLed && ready + unasked < majority) {
     const silent = voters.filter((voter) => !hasAnswered(voter)).map(({ pod }) => pod);
     return {
       kind: "noMajority",
@@ -47,7 +49,7 @@ export function writeStateOf(view: {
   }
   const full = members.find(({ spaceShortage }) => spaceShortage !== null);
   if (full !== undefined) {
-    return { kind: "full", why: `the volume of ${full.pod} is short: ${full.spaceShortage}` };
+    return { kind: "full", why: `${full.pod}: ${full.spaceShortage}` };
   }
   if (leader === undefined) {
     return { kind: "unknown", why: `no leader answers; ${count}` };

@@ -31,17 +31,22 @@ describe("whether writes work", () => {
     ],
     [
       "nobody leads",
-      [member(), { ...AWAY, pod: "demo-1" }, AWAY],
+      [member({ ready: false }), { ...AWAY, pod: "demo-1" }, AWAY],
       {
         kind: "noMajority",
         missing: ["demo-1", "demo-2"],
-        why: "there is no leader: 1 of 3 voters ready, and electing one takes 2",
+        why: "there is no leader: 0 of 3 voters ready, and electing one takes 2",
       },
+    ],
+    [
+      "only a follower can be asked, which still reaches its leader",
+      [member(), { ...AWAY, pod: "demo-1" }, AWAY],
+      { kind: "unknown", why: "no leader answers; 1 of 3 voters ready" },
     ],
     [
       "a volume is full",
       [LEADER, member({ pod: "demo-1", spaceShortage: "1 MiB is free" })],
-      { kind: "full", why: "the volume of demo-1 is short: 1 MiB is free" },
+      { kind: "full", why: "demo-1: 1 MiB is free" },
     ],
     [
       "only the leader cannot be asked",

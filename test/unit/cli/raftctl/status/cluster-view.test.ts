@@ -99,7 +99,8 @@ describe("one picture of what the nodes say", () => {
     expect(headline(viewOfAnswers("demo", [follower], null))).toBe(
       "demo: 1 of 3 voters ready, 2 not asked, no leader known",
     );
-    expect(headline(viewOfAnswers("demo", [follower, silent, silent], null))).toContain(
+    const survivor = named(assigned(2, { ready: false }));
+    expect(headline(viewOfAnswers("demo", [survivor, silent, silent], null))).toContain(
       "writes fail without a majority",
     );
   });
@@ -174,10 +175,11 @@ describe("one picture of what the nodes say", () => {
   });
 
   it("says that writes fail if no majority is left", () => {
-    const seen = viewOfAnswers("demo", [assigned(1), answer(2, null), answer(3, null)], null);
+    const survivor = assigned(1, { ready: false });
+    const seen = viewOfAnswers("demo", [survivor, answer(2, null), answer(3, null)], null);
 
     expect(headline(seen)).toBe(
-      "demo: 1 of 3 voters ready, no leader known; writes fail without a majority",
+      "demo: 0 of 3 voters ready, no leader known; writes fail without a majority",
     );
   });
 
