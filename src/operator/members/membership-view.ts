@@ -22,6 +22,7 @@ import { podName } from "../crd/names.ts";
 import type { NodeDamage } from "../admin/node-integrity.ts";
 import type { EventReason } from "../crd/reasons.ts";
 import { type ReplaceRequest, replaceRequestOf } from "../crd/replace-request.ts";
+import { currentRollout } from "../crd/rollout.ts";
 import { differenceSentence, writeDifferenceSentence } from "./damage.ts";
 import { blockedBy, waitIn } from "./decision.ts";
 import type { MembershipDecision } from "./decision.ts";
@@ -211,6 +212,18 @@ export class MembershipView {
       this.voters.every(({ ordinal }) => ordinal >= 0) &&
       this.voters.some(({ ordinal }) => !this.wantedOrdinals.includes(ordinal)) &&
       (this.unhealthyVoters.length === 0 || this.operation?.type === "AddMember")
+    );
+  }
+
+  /** Whether a voter runs a pod template that is still being tested, or that has failed. */
+  get hasCanary(): boolean {
+    const phase = currentRollout(this.#observation.cluster)?.phase;
+    return (
+      (phase === "Canary" || phase === "Held") &&
+      this.#observation.pods.some(
+        ({ pod }) =>
+          pod.outdatedBy !== "spec" && this.voters.some(({ podName: name }) => name === pod.name),
+      )
     );
   }
 

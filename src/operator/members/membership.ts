@@ -130,6 +130,9 @@ function startGrowth(view: MembershipView): MembershipDecision {
       ? { kind: "idle" }
       : blockedBy("ReplacementRefused", `the volumes are not replaced, because ${refusal}`);
   }
+  if (view.hasCanary && !view.lacksThirdVoter) {
+    return waitIn(null, "no member is added until the new pod template has passed its test");
+  }
   return volumeChange?.isTemplateCurrent === false && voters.length >= spec.replicas
     ? waitIn(null, "waiting until the StatefulSet creates claims as spec.storage says")
     : startAddition(view);

@@ -30,20 +30,22 @@ export function hasLasted(since: string | null, seconds: number, nowMs: number):
 }
 
 /**
- * Whether a change of this cluster is a repair, because it has no quorum or its members are
- * crashing. An election or a single crash is not enough, since a repair reaches every member
+ * Whether a change of this cluster is a repair, because it has no quorum, or more of its members
+ * are crashing than the quorum can spare. Less is not enough, since a repair reaches every member
  * untested. A failed canary's crashes do not count while other voters have the proven template.
  */
 export function needsRepair(facts: Verdicts, proven: PodSettings | null): boolean {
   const pods = voterPods(facts);
-  const required = majorityOf(Math.max(facts.assessment.quorum.voters, pods.length));
+  const voters = Math.max(facts.assessment.quorum.voters, pods.length);
+  const required = majorityOf(voters);
   const hasNoQuorum =
     facts.conditions.Available.status !== "True" &&
     pods.filter(({ ready }) => ready).length < required;
   const isCrashing = ({ restarts, ready, runsSince }: PodObservation): boolean =>
     restarts > (ready ? 1 : 0) && !hasLasted(runsSince, RAN_WELL_MS / 1000, facts.nowMs);
   const unchanged = podsWith(proven, pods);
-  return hasNoQuorum || (unchanged.length > 0 ? unchanged : pods).some(isCrashing);
+  const crashing = (unchanged.length > 0 ? unchanged : pods).filter(isCrashing);
+  return hasNoQuorum || voters - crashing.length < required;
 }
 
 /**

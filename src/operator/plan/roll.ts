@@ -11,7 +11,7 @@ import { transferFrom } from "../members/scale-in.ts";
 import { hasLongHadNoLeader, isRollStalled } from "./stalled-roll.ts";
 import { podsWith, voterPods } from "./canary.ts";
 import { hasCertificates } from "../crd/api-types.ts";
-import { askedSettings, currentRollout } from "../crd/rollout.ts";
+import { askedSettings, currentRollout, provenSettings } from "../crd/rollout.ts";
 import type { Step } from "./step.ts";
 import { indispensablePods } from "../members/deleted-claims.ts";
 import { findOldMembers, isUpgradeStopped } from "../facts/old-members.ts";
@@ -68,10 +68,11 @@ export function planRoll(facts: PlanFacts): Step | null {
   const isUnderWay = observation.pods.some(
     ({ pod }) => pod.terminating && !isMemberless(pod.ordinal, facts) && !isGivenUp(pod),
   );
-  // The rolling update restarts no pod while another is still terminating, or while the StatefulSet
-  // still has the old pod template. With the old template, a pod would come back unchanged and be
-  // restarted forever.
-  if (isUnderWay || observation.workload?.upToDate !== true) {
+  // The rolling update restarts no pod while another is still terminating. The exception is a
+  // failed canary that is down, because the quorum may depend on it until the other pod is back.
+  const isTakenBack = currentRollout(observation.cluster)?.phase === "TakenBack";
+  // With the old template in the StatefulSet, a pod would come back unchanged, again and again.
+  if ((isUnderWay && !isTakenBack) || observation.workload?.upToDate !== true) {
     return null;
   }
   const voters = findVoters(facts, observation.workload.size);
@@ -96,7 +97,8 @@ export function planRoll(facts: PlanFacts): Step | null {
     .filter(({ pod }) => !(isOutdated(pod) && indispensable.includes(pod.name)))
     .map((due) => ({ ...due, standing: standingOf(due.pod) }))
     .filter(({ pod, standing }) => standing === "idle" || pod.whyStrandedByRestart === undefined)
-    .filter(({ pod, standing }) => !(isOutdated(pod) && isHeldByRollout(standing, facts)))
+    .filter(({ standing }) => standing === "idle" || !isUnderWay)
+    .filter((due) => !(isOutdated(due.pod) && isHeldByRollout(due, facts)))
     .sort((left, right) => STANDINGS.indexOf(left.standing) - STANDINGS.indexOf(right.standing));
   if (next === undefined || !mayGo(next, voters, facts)) {
     return null;
@@ -127,11 +129,19 @@ function isOutdated({ upToDate, outdatedBy }: PodObservation): boolean {
 }
 
 /** Whether the state of the rollout keeps the present template from another pod. */
-function isHeldByRollout(standing: Standing, facts: PlanFacts): boolean {
+function isHeldByRollout(
+  { pod, standing }: { readonly pod: PodObservation; readonly standing: Standing },
+  facts: PlanFacts,
+): boolean {
   const { cluster } = facts.observation;
   const phase = currentRollout(cluster)?.phase;
   if (phase === "Canary") {
-    return standing !== "idle" && podsWith(askedSettings(cluster), voterPods(facts)).length > 0;
+    const voters = voterPods(facts);
+    const proven = podsWith(provenSettings(cluster), voters);
+    const hasCanary = podsWith(askedSettings(cluster), voters).length > 0;
+    // If the spec has changed during a test, the earlier canary becomes the next one.
+    const hasEarlierCanary = proven.includes(pod) && proven.length < voters.length;
+    return standing !== "idle" && (hasCanary || hasEarlierCanary);
   }
   // The template of a waiting cluster is the proven one, except that it gets certificates at once.
   const isUnproven = cluster.status?.rollout?.proven?.hasCertificates !== hasCertificates(cluster);

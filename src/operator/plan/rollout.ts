@@ -56,6 +56,8 @@ const TRANSFER_PAUSE_SECONDS = 10;
  * example behind a disruption budget, must not keep all other clusters waiting.
  */
 const PLACE_KEPT_SECONDS = 900;
+const AFTER_NEW_START =
+  "the new pod template is tested once the restore or recovery has brought all members back";
 
 /** Returns the next record of the cluster's rollout, or null if the present one stands. */
 export function planRollout(verdicts: Verdicts, policy: RolloutPolicy): RolloutDecision | null {
@@ -179,6 +181,10 @@ function advance(facts: RolloutFacts, rollout: Rollout): RolloutDecision | null 
   const isEverywhere = updated.length > 0 && updated.length === voterPods(facts).length;
   switch (rollout.phase) {
     case "Queued": {
+      const isGrowingBack = assessment.quorum.voters < observation.cluster.spec.replicas;
+      if (isStartingAnew(facts) || (rollout.message === AFTER_NEW_START && isGrowingBack)) {
+        return null;
+      }
       const next = firstPhase(facts);
       return next.phase === "Queued" && next.message === rollout.message
         ? null
@@ -196,6 +202,11 @@ function advance(facts: RolloutFacts, rollout: Rollout): RolloutDecision | null 
         : null;
     }
     case "Canary":
+      // All members of the new cluster would start with the untested template.
+      if (isStartingAnew(facts) && mayGoBack(facts, rollout)) {
+        return enter(facts, { phase: "Queued", message: AFTER_NEW_START });
+      }
+      return isInterrupted(facts) ? null : judgeTemplate(facts, rollout);
     case "Rolling":
       return isInterrupted(facts) ? null : judgeTemplate(facts, rollout);
     case "TakenBack":
@@ -212,13 +223,12 @@ function advance(facts: RolloutFacts, rollout: Rollout): RolloutDecision | null 
 }
 
 /** Whether the members are kept from working by something that says nothing of the template. */
-function isInterrupted({ observation }: RolloutFacts): boolean {
-  const { cluster, missingCredentials = [] } = observation;
-  return (
-    activeRestore(cluster) !== null ||
-    cluster.status?.recovery !== undefined ||
-    missingCredentials.length > 0
-  );
+function isInterrupted(facts: RolloutFacts): boolean {
+  return isStartingAnew(facts) || (facts.observation.missingCredentials ?? []).length > 0;
+}
+
+function isStartingAnew({ observation: { cluster } }: RolloutFacts): boolean {
+  return activeRestore(cluster) !== null || cluster.status?.recovery !== undefined;
 }
 
 function judgeTemplate(facts: RolloutFacts, rollout: Rollout): RolloutDecision | null {
@@ -239,13 +249,17 @@ function judgeTemplate(facts: RolloutFacts, rollout: Rollout): RolloutDecision |
 }
 
 function fail(facts: RolloutFacts, rollout: Rollout, why: string): RolloutDecision {
+  const phase = mayGoBack(facts, rollout) ? "TakenBack" : "Held";
+  return enter(facts, { ...rollout, phase, message: why });
+}
+
+function mayGoBack(facts: RolloutFacts, rollout: Rollout): boolean {
   const { observation, asked, proven } = facts;
-  const mayGoBack =
+  return (
     podsWith(proven, voterPods(facts)).length > 0 &&
     proven?.hasCertificates === asked.hasCertificates &&
-    rollout.tlsHash === tlsHashOf(observation.cluster);
-  const phase = mayGoBack ? "TakenBack" : "Held";
-  return enter(facts, { ...rollout, phase, message: why });
+    rollout.tlsHash === tlsHashOf(observation.cluster)
+  );
 }
 
 /** Makes a voter with the new template the leader, and waits until it has run long enough. */

@@ -41,8 +41,14 @@ export function backupsVerdict(
   }
   return backup.suspend
     ? no("BackupsSuspended", "spec.backup.suspend is true: no backup is made")
-    : (whyUnhealthy(cluster, nowMs) ??
-        yes("Scheduled", "backups succeed, and status.backup.recoverableUntil has the newest"));
+    : (whyUnhealthy(cluster, nowMs) ?? yes("Scheduled", healthyMessage(cluster)));
+}
+
+/** A short outage of the bucket is no failure yet, but whoever looks should learn of it. */
+function healthyMessage({ status }: RaftCluster): string {
+  return status?.archive?.reason === "DestinationUnavailable"
+    ? `the backups are recent, but the continuous backup is retrying${detail(status.archive.message)}`
+    : "backups succeed, and status.backup.recoverableUntil has the newest";
 }
 
 /** The messages have times instead of ages, because each change would be a write. */

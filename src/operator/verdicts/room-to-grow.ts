@@ -45,7 +45,8 @@ export function roomToGrowVerdict({
       ? no("VolumesNotGrowing", growth.message)
       : yes("Growing", `the volumes are growing to ${wantedSizeOf(observation)}`);
   }
-  if (volumes.length === 0 || assignedPods(observation).length === 0) {
+  // A minority of the members cannot show that the volumes have room.
+  if (volumes.length === 0 || assignedPods(observation).length <= volumes.length / 2) {
     return before === undefined ? null : kept(before);
   }
   const isAtLimit = volumes.every(({ bytes }) => (bytes ?? 0) >= bytesOf(growUpTo));

@@ -167,7 +167,11 @@ async function lastingFacts(bench: MirrorBench, server: S3Server): Promise<objec
     );
   const backups = await context.kubernetes.list<Backup>("raftbackups", { namespace });
   const { Contents = [] } = await server.client.send(new ListObjectsV2Command({ Bucket: BUCKET }));
-  const secrets = JSON.stringify(await valuesOf("secrets", "data"));
+  const secrets = Object.entries(await valuesOf("secrets", "data")).flatMap(([name, data]) =>
+    Object.entries(data as object).map(
+      ([key, value]) => `${name}/${key} ${hash("sha256", String(value)).slice(0, 12)}`,
+    ),
+  );
   return {
     files: Contents.map(({ Key }) => Key),
     backups: backups.map(({ metadata, status }) => [
@@ -177,7 +181,7 @@ async function lastingFacts(bench: MirrorBench, server: S3Server): Promise<objec
     ]),
     clusters: await valuesOf("raftclusters", "status", "clusterID"),
     volumes: await valuesOf("pvc", "spec", "volumeName"),
-    secrets: hash("sha256", secrets),
+    secrets,
     keys: await bench.run("kubectl raft kv get tenants/ --prefix --keys-only --cluster demo"),
   };
 }

@@ -3,6 +3,7 @@ import { CONTAINER_NAME, podName } from "../../../../src/operator/crd/names.ts";
 import { listAt, textAt } from "../../../../src/utils/json.ts";
 import { freePort } from "../../../support/free-port.ts";
 import type { S3Server } from "../../../support/s3-server.ts";
+import { WAIT_MAX_MS } from "../../../support/patience.ts";
 import {
   backUp,
   type Backup,
@@ -28,6 +29,7 @@ import { type PodObject, waitFor } from "../kubernetes.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { MACHINE_ADDRESS } from "../test-cluster.ts";
 import { unableToCertify, Webhooks } from "../webhooks.ts";
+import { PATIENCE_MS } from "../../../../src/backup/buckets/bucket-attempts.ts";
 
 const KEYS = "keys";
 const SIDECAR = "injected";
@@ -70,13 +72,22 @@ async function backUpBesideSidecars(context: ScenarioContext, server: S3Server):
     await expectFirst(context, namespace);
   });
   const unreachable = { namespace, name: "unreachable" };
-  await step("no S3 server: the reason within a minute, while it is tried again", async () => {
-    const endpoint = `http://${MACHINE_ADDRESS}:${await freePort()}`;
-    const { name } = unreachable;
-    await createBackup(context, cluster, { name, destination: to({ endpoint }) });
-    const status = await backupWith(context, unreachable, isRetried, REPORTED_MAX_MS);
-    expectReason(status, { phase: "Running", reason: endpoint });
-  });
+  await step(
+    "no S3 server: the reason after the first attempt, while it is tried again",
+    async () => {
+      const endpoint = `http://${MACHINE_ADDRESS}:${await freePort()}`;
+      const { name } = unreachable;
+      await createBackup(context, cluster, { name, destination: to({ endpoint }) });
+      // Each attempt waits for a server that may only be restarting.
+      const status = await backupWith(
+        context,
+        unreachable,
+        isRetried,
+        PATIENCE_MS + REPORTED_MAX_MS,
+      );
+      expectReason(status, { phase: "Running", reason: endpoint });
+    },
+  );
   await step("meanwhile, a backup is complete", async () => {
     checkComplete(await backUp(context, cluster, { name: "good", destination: to() }));
   });
@@ -97,7 +108,7 @@ async function backUpBesideSidecars(context: ScenarioContext, server: S3Server):
     check(webhooks.questions("pods").length > asked, "its restore had no sidecar");
   });
   await step("the one without a server has failed after its attempts", async () => {
-    const status = await backupWith(context, unreachable, hasEnded);
+    const status = await backupWith(context, unreachable, hasEnded, WAIT_MAX_MS);
     expectReason(status, { phase: "Failed", reason: MACHINE_ADDRESS });
   });
   await step("no pod of a backup or a restore runs", () => expectEnded(context, namespace));

@@ -39,11 +39,17 @@ describe("the condition BackupsHealthy", () => {
 
   const continuous = { continuous: { days: 7 } };
   const failedTrial = { lastTrialRestore: { time: at(-1), succeeded: false, message: "damaged" } };
+  const retrying = {
+    recoverableUntil: at(-4),
+    reason: "DestinationUnavailable",
+    message: "wrong key",
+  } as const;
   it.each<[string, Partial<Backup>, BackupScheduleStatus, ArchiveStatus, string]>([
     ["True/Scheduled", {}, {}, {}, ""],
     ["True/Scheduled", {}, { lastFailureTime: at(-900), nextTime: at(-59) }, {}, ""],
     ["True/Scheduled", continuous, {}, { recoverableUntil: at(-4) }, ""],
     ["True/Scheduled", continuous, {}, { reason: "NotSupported" }, ""],
+    ["True/Scheduled", continuous, {}, retrying, "is retrying: wrong key"],
     ["False/NoBackup", {}, { folder: "/backups/replaced/", message: "no key" }, {}, "no key"],
     ["False/BackupFailed", {}, { lastFailureTime: at(-1), message: "no key" }, {}, "no key"],
     ["False/Overdue", {}, { nextTime: at(-61) }, {}, at(-61)],

@@ -96,6 +96,7 @@ it("lets repairs and new clusters pass a failed image", async () => {
   at(fleet, 0).crash(1);
   await fleet.pass(5);
   const broken = await fleet.add();
+  broken.crash(1);
   broken.crash(2);
   broken.setField({ image: "new" });
   const created = await fleet.add({ image: "new" });

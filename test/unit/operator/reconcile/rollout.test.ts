@@ -173,6 +173,70 @@ describe("a bad template", () => {
     expect([world.phase, world.reached.get("late")]).toEqual(["TakenBack", new Set([1])]);
   });
 
+  it("is tested although one member has crashed twice", async () => {
+    const [fleet, world] = await start();
+    world.crash(2);
+    world.crash(2);
+    await fleet.pass(30);
+    world.setField({ image: "late" });
+    await fleet.pass(300);
+
+    expect([world.phase, world.reached.get("late")?.size]).toEqual(["TakenBack", 1]);
+  });
+
+  it("stays on its member if the spec is changed again during the test", async () => {
+    const [fleet, world] = await start();
+    world.setField({ image: "late" });
+    await fleet.pass(30);
+    world.setField({ logLevel: "warn" });
+    await fleet.pass(300);
+
+    expect([world.phase, world.reached.get("late")]).toEqual(["TakenBack", new Set([1])]);
+  });
+
+  it("is not given to the members of a scale-up", async () => {
+    const [fleet, world] = await start();
+    world.setField({ image: "late", replicas: 5 });
+    await fleet.pass(400);
+
+    expect([world.phase, world.reached.get("late")]).toEqual(["TakenBack", new Set([1])]);
+    expect(world.current().status?.quorum?.voters).toBe(5);
+  });
+
+  it("is taken back while another pod is stuck in its termination", async () => {
+    const [fleet, world] = await start({ replicas: 5 });
+    world.setField({ image: "late" });
+    await fleet.pass(30);
+    world.pods.set(4, { ...world.pods.get(4)!, terminating: true });
+    await fleet.pass(100);
+
+    expect([world.phase, world.images[1]]).toEqual(["TakenBack", GOOD]);
+  });
+
+  it("is not given to the members of a restore, and is tested afterwards", async () => {
+    const [fleet, world] = await start();
+    world.setField({ image: "late" });
+    await fleet.pass(20);
+    const restore = {
+      id: "a1",
+      phase: "Restoring",
+      since: "2027-01-01T00:00:00Z",
+      message: "",
+      clusterID: "new",
+      replacedClusterID: "old",
+      firstOrdinal: 0,
+      size: 3,
+      ordinal: 3,
+    } as const;
+    world.setStatus({ ...world.current().status, restore });
+    await fleet.pass(200);
+    expect([world.phase, world.workload?.image]).toEqual(["Queued", GOOD]);
+
+    world.setStatus({ ...world.current().status, restore: { ...restore, phase: "Complete" } });
+    await fleet.pass(200);
+    expect([world.phase, world.images]).toEqual(["TakenBack", ALL_GOOD]);
+  });
+
   it("is tested if it arrived before the operator that records templates", async () => {
     const [fleet, world] = await start();
     world.setStatus({ ...world.current().status, rollout: {} });
@@ -186,7 +250,10 @@ describe("a bad template", () => {
 describe("a change that does not wait", () => {
   it("is a repair of crashing members, which is never taken back", async () => {
     const [fleet, world] = await start();
-    world.crash(2);
+    for (const ordinal of [1, 1, 2, 2]) {
+      world.crash(ordinal);
+      await fleet.pass(30);
+    }
     world.setField({ image: "late" });
     await fleet.pass(400);
 
