@@ -2,6 +2,7 @@ import { hash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { ListObjectsV2Command } from "@aws-sdk/client-s3";
 import type { Destination } from "../../../../src/operator/backup/raft-backup.ts";
+import { ADMISSION_KEY } from "../../../../src/operator/crd/names.ts";
 import { textAt, valueAt } from "../../../../src/utils/json.ts";
 import type { S3Server } from "../../../support/s3-server.ts";
 import type { SecretTexts } from "../../../support/secret-client.ts";
@@ -168,9 +169,10 @@ async function lastingFacts(bench: MirrorBench, server: S3Server): Promise<objec
   const backups = await context.kubernetes.list<Backup>("raftbackups", { namespace });
   const { Contents = [] } = await server.client.send(new ListObjectsV2Command({ Bucket: BUCKET }));
   const secrets = Object.entries(await valuesOf("secrets", "data")).flatMap(([name, data]) =>
-    Object.entries(data as object).map(
-      ([key, value]) => `${name}/${key} ${hash("sha256", String(value)).slice(0, 12)}`,
-    ),
+    Object.entries(data as object)
+      // Each restore begins a new admission of clients, whose record is no credential.
+      .filter(([key]) => key !== ADMISSION_KEY)
+      .map(([key, value]) => `${name}/${key} ${hash("sha256", String(value)).slice(0, 12)}`),
   );
   return {
     files: Contents.map(({ Key }) => Key),
