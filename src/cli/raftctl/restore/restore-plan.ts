@@ -41,7 +41,7 @@ function originText({ status }: RaftCluster, restore: RestoreStatus, origin: str
 function savedText({ savedAt, fileTime, bytes }: RestoreReport): string {
   const unknown = fileTime === undefined ? "" : `, but its file was last written at ${fileTime}`;
   const time = savedAt === undefined ? `at an unknown time${unknown}` : `at ${savedAt}`;
-  return bytes === undefined ? time : `${time}; it has ${bytesText(bytes)}`;
+  return bytes === undefined ? time : `${time}; its snapshot has ${bytesText(bytes)}`;
 }
 
 function accessRows({ access, report }: RestoreStatus): readonly Row[] {

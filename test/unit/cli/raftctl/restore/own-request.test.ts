@@ -92,7 +92,9 @@ describe("the plan", () => {
   it("shows the backup's time and size, and tells an earlier cluster from a stranger", () => {
     const report = { ...REPORT, savedAt: "2026-03-10T03:00:00Z", bytes: 3 * 1024 * 1024 };
 
-    expect(planOf({ report })).toMatch(/^Saved: +at 2026-03-10T03:00:00Z; it has 3(\.0)? MiB$/m);
+    expect(planOf({ report })).toMatch(
+      /^Saved: +at 2026-03-10T03:00:00Z; its snapshot has 3(\.0)? MiB$/m,
+    );
     expect(planOf({ report: { ...REPORT, origin: "cluster earlier" } })).toMatch(
       /^Comes from: +this cluster, before/m,
     );
