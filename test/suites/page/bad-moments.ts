@@ -195,11 +195,13 @@ async function forgetsValuesAtRestore(subject: Subject): Promise<string> {
 }
 
 async function doubtsSilentOperator(subject: Subject): Promise<string> {
-  const { page } = await openHealthy(subject);
+  // The shared cluster may have a notice, because its tenant has no RaftUser.
+  await using cluster = await PageCluster.start("late");
+  const { page } = await openHealthy(subject, await cluster.openPage());
   const operator = sectionOf(page, "Operator");
   await operator.getByText("Nothing to do").waitFor();
-  using _operator = await subject.cluster.freezeOperator();
-  await using _frozen = await subject.cluster.freeze(["page-2"]);
+  using _operator = await cluster.freezeOperator();
+  await using _frozen = await cluster.freeze(["late-2"]);
   await operator.getByText("the operator has not reported that yet").waitFor();
   assert.equal(await operator.locator(".sign.good").count(), 0);
   return "it does not say that all is well beside a member that is away";
