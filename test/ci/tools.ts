@@ -26,6 +26,12 @@ function goProgram(program: string, module: string): Tool {
   return { probe: `hash ${program}`, install: `GOBIN=${TOOLS_FOLDER} go install ${module}` };
 }
 
+function fromConda(program: string, release: string): string {
+  const create = `micromamba create --yes --quiet --prefix ${TOOLS_FOLDER}/../${program}`;
+  return `${create} --override-channels --channel conda-forge ${release} &&
+    ln -sf ../${program}/bin/${program} ${TOOLS_FOLDER}/`;
+}
+
 export type ToolName =
   | "actionlint"
   | "age"
@@ -59,9 +65,11 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
   // Its module replaces other modules, which `go install` refuses.
   argocd: {
     probe: "hash argocd redis-server",
-    install: `${apt("redis-server")} && cd / &&
-      cd "$(go mod download -json github.com/argoproj/argo-cd/v3@v3.1.9 | sed -n 's/.*"Dir": "\\(.*\\)",/\\1/p')" &&
-      go build -o ${TOOLS_FOLDER}/argocd ./cmd`,
+    install: `${apt("redis-server")} && if hash micromamba; then
+        ${fromConda("argocd", "argocd-cli=3.1.9")}
+      else cd / &&
+        cd "$(go mod download -json github.com/argoproj/argo-cd/v3@v3.1.9 | sed -n 's/.*"Dir": "\\(.*\\)",/\\1/p')" &&
+        go build -o ${TOOLS_FOLDER}/argocd ./cmd; fi`,
   },
   arm64: {
     probe: "hash aarch64-linux-gnu-g++ && test -e /proc/sys/fs/binfmt_misc/qemu-aarch64",
@@ -118,8 +126,7 @@ export const TOOLS: Readonly<Record<ToolName, Tool>> = {
   syft: {
     probe: "hash syft",
     install: `if hash micromamba; then
-        micromamba create --yes --quiet --prefix ${TOOLS_FOLDER}/../syft --override-channels --channel conda-forge syft=1.44.0 &&
-        ln -s ../syft/bin/syft ${TOOLS_FOLDER}/
+        ${fromConda("syft", "syft=1.44.0")}
       else GOBIN=${TOOLS_FOLDER} go install github.com/anchore/syft/cmd/syft@v1.44.0; fi`,
   },
   zsh: debian("zsh"),
