@@ -1,3 +1,4 @@
+import { randomBytes, randomUUID } from "node:crypto";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { createCa, issueLeaf } from "../../../src/operator/cluster-certificates/issue.ts";
@@ -57,6 +58,23 @@ export function faultsOfClusters(operator: WatchedOperator): readonly Fault[] {
         server.change("persistentvolumeclaims", claimName(name, 0), { metadata });
         server.remove("persistentvolumeclaims", claimName(name, 0));
         await scene.expectAlerts(name, { ours: ["RaftClaimDeleted", "RaftClusterStalled"] });
+      },
+    },
+    {
+      name: "a full volume has reached the size up to which it may grow",
+      run: async (scene) => {
+        const name = "grown";
+        const retentionPolicy = { whenDeleted: "Retain", whenScaled: "Delete" } as const;
+        await using cluster = await operator.createCluster(name, {
+          storage: { size: "64Mi", growUpTo: "64Mi", retentionPolicy },
+        });
+        using client = cluster.connect("app");
+        await poll("the volume is full", async () => {
+          // Random values cannot be compressed.
+          const answer = await client.put(randomUUID(), randomBytes(750_000).toString("base64"));
+          return answer.includes("database space exceeded");
+        });
+        await scene.expectAlerts(name, { ours: ["RaftVolumesCannotGrow", "RaftClusterStalled"] });
       },
     },
     {

@@ -5,12 +5,19 @@ import {
   podName,
   selectorLabels,
 } from "../../../src/operator/crd/names.ts";
+import { listAt, valueAt } from "../../../src/utils/json.ts";
 import type { FakeApiServer, FakeObject } from "../../support/fake-api-server.ts";
 import type { PodSpec } from "./container.ts";
 
 const LOOK_EVERY_MS = 250;
-/** What the definition fills in. */
-const BACKUP_TIMEOUT_SECONDS = 3600;
+/** What the CRDs fill into the resources that the operator creates. */
+const DEFAULTS: Readonly<Record<string, object>> = {
+  raftbackups: { timeoutSeconds: 3600 },
+  raftusers: {
+    authentication: { generation: 1 },
+    retentionPolicy: { whenDeleted: "Retain" },
+  },
+};
 const PENDING = {
   phase: "Pending",
   conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }],
@@ -38,9 +45,10 @@ export class PlayedControllers implements Disposable {
   constructor(dependencies: { readonly server: FakeApiServer }) {
     this.#server = dependencies.server;
     this.#unsubscribe = this.#server.objects.onEvent(({ plural, type, object }) => {
-      if (plural === "raftbackups" && type === "ADDED") {
+      const spec = DEFAULTS[plural];
+      if (spec !== undefined && type === "ADDED") {
         // Not within the event, because other listeners must see events in order.
-        queueMicrotask(() => this.#fillIn(object));
+        queueMicrotask(() => this.#server.change(plural, object.metadata.name, { spec }));
       }
     });
   }
@@ -48,12 +56,6 @@ export class PlayedControllers implements Disposable {
   [Symbol.dispose](): void {
     clearInterval(this.#timer);
     this.#unsubscribe();
-  }
-
-  #fillIn({ metadata }: FakeObject): void {
-    this.#server.change("raftbackups", metadata.name, {
-      spec: { timeoutSeconds: BACKUP_TIMEOUT_SECONDS },
-    });
   }
 
   #look(): void {
@@ -118,9 +120,11 @@ export class PlayedControllers implements Disposable {
       return;
     }
     if (this.#server.get("persistentvolumeclaims", claim) === null) {
+      const [template] = listAt(set, "spec", "volumeClaimTemplates");
+      const capacity = valueAt(template, "spec", "resources", "requests");
       this.#server.create("persistentvolumeclaims", {
         metadata: { name: claim, labels: selectorLabels(name) },
-        status: { phase: "Bound", capacity: { storage: "1Gi" } },
+        status: { phase: "Bound", capacity },
       });
     }
     const volume = { name: DATA_VOLUME_NAME, persistentVolumeClaim: { claimName: claim } };

@@ -92,12 +92,10 @@ export class WatchedOperator {
     const resource = raftCluster(name);
     const given = { ...(resource["spec"] as object), ...spec };
     this.server.create("raftclusters", { ...resource, spec: given });
-    await poll(`RaftCluster ${name} is ready`, async () => {
-      const cluster = this.server.get("raftclusters", name);
-      return (
-        cluster !== null &&
-        conditionOf(cluster as unknown as StoredCluster, "Ready")?.status === "True"
-      );
+    const ready = (): ReturnType<typeof conditionOf> =>
+      conditionOf(this.server.get("raftclusters", name) as unknown as StoredCluster, "Ready");
+    await poll(`RaftCluster ${name} is ready`, () => ready()?.status === "True", {
+      explain: () => `; ${ready()?.message}`,
     });
     // Until a cluster exists, its schedule is looked at only once a minute.
     this.server.change("raftclusters", name, { spec: { backup } });
