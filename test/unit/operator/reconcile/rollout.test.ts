@@ -207,10 +207,12 @@ describe("a bad template", () => {
     const [fleet, world] = await start({ replicas: 5 });
     world.setField({ image: "late" });
     await fleet.pass(30);
+    world.terminatesAtOnce = false;
     world.pods.set(4, { ...world.pods.get(4)!, terminating: true });
     await fleet.pass(100);
 
-    expect([world.phase, world.images[1]]).toEqual(["TakenBack", GOOD]);
+    expect(world.phase).toBe("TakenBack");
+    expect([1, 4].map((ordinal) => world.pods.get(ordinal)?.terminating)).toEqual([true, true]);
   });
 
   it("is not given to the members of a restore, and is tested afterwards", async () => {
