@@ -95,7 +95,7 @@ export class WatchedOperator {
     const ready = (): ReturnType<typeof conditionOf> =>
       conditionOf(this.server.get("raftclusters", name) as unknown as StoredCluster, "Ready");
     await poll(`RaftCluster ${name} is ready`, () => ready()?.status === "True", {
-      explain: () => `; ${ready()?.message}`,
+      explain: () => `; it has ${JSON.stringify(ready())}`,
     });
     // Until a cluster exists, its schedule is looked at only once a minute.
     this.server.change("raftclusters", name, { spec: { backup } });
