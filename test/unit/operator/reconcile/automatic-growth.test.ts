@@ -92,6 +92,16 @@ describe("spec.storage.growUpTo", () => {
     expect(world.condition("RoomToGrow")).toBe("True/WithinLimit");
   });
 
+  it("keeps that warning while only a minority of the members answers", async () => {
+    const world = await start({ growUpTo: "10Gi" });
+    await fill(world, 7);
+    world.silent.add(1).add(2);
+
+    await fill(world, 5, [0]);
+
+    expect(world.condition("RoomToGrow")).toBe("False/GrowthLimitReached");
+  });
+
   it("reports a StorageClass that cannot expand in one condition only", async () => {
     const world = await start({ growUpTo: "100Gi" });
     world.failResize = new HostError("set allowVolumeExpansion", { code: "INVALID", what: "size" });

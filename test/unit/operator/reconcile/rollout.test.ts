@@ -213,6 +213,8 @@ describe("a bad template", () => {
 
     expect(world.phase).toBe("TakenBack");
     expect([1, 4].map((ordinal) => world.pods.get(ordinal)?.terminating)).toEqual([true, true]);
+    world.evict(1);
+    expect(world.images[1]).toBe(GOOD);
   });
 
   it("is not given to the members of a restore, and is tested afterwards", async () => {
